@@ -47,16 +47,16 @@ public final class CutHandler implements RequestHandler {
 
   @Override
   public void handle(long node, byte[] payload, Reply reply) {
-    answer(CutRequest.decode(payload), answer -> reply.send(answer.encode()));
+    answer(node, CutRequest.decode(payload), answer -> reply.send(answer.encode()));
   }
 
   /** Never blocks. A replica that ends meanwhile gives no answer. */
-  void answer(CutRequest request, Consumer<CutReply> reply) {
+  void answer(long node, CutRequest request, Consumer<CutReply> reply) {
     switch (request) {
       case CutRequest.FindLeader find ->
-          asLeader(find.shard(), reply, leader -> find(leader, find.purpose(), reply));
+          asLeader(find.shard(), reply, leader -> find(node, leader, find.purpose(), reply));
       case CutRequest.Hold hold ->
-          asLeader(hold.shard(), reply, leader -> hold(leader, hold, reply));
+          asLeader(hold.shard(), reply, leader -> hold(node, leader, hold, reply));
       case CutRequest.Confirm confirm -> confirm(confirm, reply);
       case CutRequest.ReadPage page ->
           host.threads()
@@ -107,9 +107,9 @@ public final class CutHandler implements RequestHandler {
   }
 
   /** A snapshot is refused before any shard holds its writes for it (safety rule B14). */
-  private void find(RaftReplica leader, Purpose purpose, Consumer<CutReply> reply) {
+  private void find(long node, RaftReplica leader, Purpose purpose, Consumer<CutReply> reply) {
     if (purpose == Purpose.SNAPSHOT
-        && (leader.refusesSnapshots() || !views.hasRoomForSnapshot(leader.shard()))) {
+        && (leader.refusesSnapshots() || !views.hasRoomForSnapshot(node, leader.shard()))) {
       reply.accept(new CutReply.InUse());
     } else {
       prove(leader, () -> DONE, reply);
@@ -134,8 +134,8 @@ public final class CutHandler implements RequestHandler {
     }
   }
 
-  private void hold(RaftReplica leader, CutRequest.Hold hold, Consumer<CutReply> reply) {
-    if (!views.hasRoom(hold)) {
+  private void hold(long node, RaftReplica leader, CutRequest.Hold hold, Consumer<CutReply> reply) {
+    if (!views.hasRoom(node, hold)) {
       reply.accept(new CutReply.InUse());
       return;
     }
@@ -145,7 +145,7 @@ public final class CutHandler implements RequestHandler {
         result ->
             reply.accept(
                 switch (result) {
-                  case HoldResult.Held held -> keep(held, hold);
+                  case HoldResult.Held held -> keep(node, held, hold);
                   case HoldResult.Busy _ ->
                       hold.purpose() == Purpose.SNAPSHOT
                           ? new CutReply.InUse()
@@ -154,7 +154,7 @@ public final class CutHandler implements RequestHandler {
                 }));
   }
 
-  private CutReply keep(HoldResult.Held held, CutRequest.Hold hold) {
+  private CutReply keep(long node, HoldResult.Held held, CutRequest.Hold hold) {
     ShardView view = held.view();
     ShardState state = view.state();
     if (state.settings().closed()) {
@@ -166,7 +166,7 @@ public final class CutHandler implements RequestHandler {
     if (state.settings().keeps(HistoryKeeps.RENEWALS)) { // then all nodes know the longer reply
       shard = shard.withWallAhead(selection.wallAheadMillis());
     }
-    return views.add(hold, new ShardViewPager(view, selection))
+    return views.add(node, hold, new ShardViewPager(view, selection))
         ? new CutReply.Held(shard, state.frozen().isPresent(), view.openAttempts())
         : new CutReply.InUse();
   }

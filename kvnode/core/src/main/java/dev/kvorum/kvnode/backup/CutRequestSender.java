@@ -51,7 +51,7 @@ public final class CutRequestSender {
   private void send(Call call, long deadline, Consumer<CutReply> reply) {
     OptionalInt level = peers.level(call.node());
     if (call.node() == context.self()) {
-      here.answer(call.request(), reply);
+      here.answer(call.node(), call.request(), reply);
     } else if (level.isEmpty()) {
       reply.accept(failed(call, "isn't connected"));
     } else if (level.getAsInt() < call.request().kind().level()) {

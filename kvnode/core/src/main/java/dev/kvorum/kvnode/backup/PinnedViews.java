@@ -26,12 +26,13 @@ public final class PinnedViews {
   /** The same for a snapshot, which one request reads. */
   private static final Duration SNAPSHOT_LEASE = Duration.ofSeconds(15);
 
-  private static final int SNAPSHOTS_MAX = 4;
+  /** For each node that asks: only that one knows the users, and shares the views among them. */
+  private static final int SNAPSHOTS_MAX = SnapshotScans.OPEN_MAX + SnapshotScans.OPEN_RESERVE;
 
   /** How long a view waits for its confirmation. */
   private static final long UNCONFIRMED_NANOS = 4 * WriteHold.NANOS_MAX;
 
-  private record Kept(CutRequest.Hold hold, ShardViewPager pages, long untilNanos) {
+  private record Kept(long node, CutRequest.Hold hold, ShardViewPager pages, long untilNanos) {
     boolean isOf(long shard, Purpose purpose) {
       return hold.shard() == shard && hold.purpose() == purpose;
     }
@@ -50,15 +51,17 @@ public final class PinnedViews {
   }
 
   /** Whether a cut may have a view of a shard. That of an earlier attempt makes room for it. */
-  synchronized boolean hasRoom(CutRequest.Hold hold) {
+  synchronized boolean hasRoom(long node, CutRequest.Hold hold) {
     return hold.purpose() == Purpose.SNAPSHOT
-        ? hasRoomForSnapshot(hold.shard())
+        ? hasRoomForSnapshot(node, hold.shard())
         : views.stream()
             .noneMatch(kept -> kept.isOf(hold.shard(), hold.purpose()) && !isReplaced(kept, hold));
   }
 
-  synchronized boolean hasRoomForSnapshot(long shard) {
-    return views.stream().filter(kept -> kept.isOf(shard, Purpose.SNAPSHOT)).count()
+  synchronized boolean hasRoomForSnapshot(long node, long shard) {
+    return views.stream()
+            .filter(kept -> kept.node() == node && kept.isOf(shard, Purpose.SNAPSHOT))
+            .count()
         < SNAPSHOTS_MAX;
   }
 
@@ -68,13 +71,13 @@ public final class PinnedViews {
   }
 
   /** Keeps a view if there is room for it, and closes it otherwise. */
-  synchronized boolean add(CutRequest.Hold hold, ShardViewPager pages) {
-    if (!hasRoom(hold)) {
+  synchronized boolean add(long node, CutRequest.Hold hold, ShardViewPager pages) {
+    if (!hasRoom(node, hold)) {
       threads.execute(pages::close);
       return false;
     }
     closeIf(kept -> isReplaced(kept, hold));
-    views.add(new Kept(hold, pages, clock.nanos() + UNCONFIRMED_NANOS));
+    views.add(new Kept(node, hold, pages, clock.nanos() + UNCONFIRMED_NANOS));
     return true;
   }
 
@@ -91,7 +94,7 @@ public final class PinnedViews {
 
   private Kept renewed(Kept kept) {
     Duration lease = kept.hold().purpose() == Purpose.SNAPSHOT ? SNAPSHOT_LEASE : LEASE;
-    return new Kept(kept.hold(), kept.pages(), clock.nanos() + lease.toNanos());
+    return new Kept(kept.node(), kept.hold(), kept.pages(), clock.nanos() + lease.toNanos());
   }
 
   void release(long cut) {

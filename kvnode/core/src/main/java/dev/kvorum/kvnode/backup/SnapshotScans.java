@@ -1,11 +1,17 @@
 package dev.kvorum.kvnode.backup;
 
+import dev.kvorum.kvnode.fair.FairPool;
+import dev.kvorum.kvnode.fair.PoolSize;
+import dev.kvorum.kvnode.fair.Requester;
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.heap.TenantLedger;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
+import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.WriteHold;
 import dev.kvorum.kvnode.shard.replica.WriteHold.Purpose;
 import dev.kvorum.kvnode.shard.route.NodeContext;
@@ -15,34 +21,70 @@ import dev.kvorum.kvnode.shard.route.ScanMemory;
 import dev.kvorum.kvnode.shard.route.Scanner;
 import dev.kvorum.kvnode.shard.route.Snapshot;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Scans a cut of one keyspace for a client. Nothing outlives the request. Any thread. */
 public final class SnapshotScans {
   private static final long PAUSE_NANOS_MIN = Duration.ofMillis(10).toNanos();
-  private static final long PAUSE_NANOS_MAX = Duration.ofMillis(250).toNanos();
+  private static final long PAUSE_NANOS_MAX = Duration.ofMillis(100).toNanos();
+
+  /** Of one keyspace, through this node. */
+  static final int OPEN_MAX = 4;
+
+  static final int OPEN_RESERVE = 2;
 
   private final NodeContext node;
   private final CutRequestSender calls;
   private final Router router;
   private final Scanner scanner;
-  private final Executor threads;
+  private final Threads threads;
   private final SplittableRandom seeds;
+  private final HeapBudget heap;
+  private final Map<String, Pools> byKeyspace = new HashMap<>();
 
   /**
-   * @param threads runs each task on a virtual thread of its own
+   * @param open a place for each snapshot, until its views are closed
+   * @param pauses one place, for the snapshot that gets the next pause of the writes
+   */
+  private record Pools(FairPool open, FairPool pauses) {
+
+    /** With one ledger, the tenant with the fewest open snapshots gets the next pause. */
+    Pools(TenantLedger held, Clock clock) {
+      this(
+          new FairPool(held, PoolSize.ofPlaces(OPEN_MAX, OPEN_RESERVE), clock),
+          new FairPool(held, PoolSize.ofPlaces(1, 0), clock));
+    }
+  }
+
+  /**
+   * @param requests runs each task on a virtual thread of its own
+   * @param cuts for one task of each keyspace. Writes pause while it runs, and the next snapshot
+   *     waits 32 times as long
+   */
+  public record Threads(Executor requests, Executor cuts) {}
+
+  /**
    * @param runId differs for each start of each node
    */
   public SnapshotScans(
-      NodeContext node, CutRequestSender calls, Router router, Executor threads, long runId) {
+      NodeContext node,
+      CutRequestSender calls,
+      Router router,
+      Threads threads,
+      HeapBudget heap,
+      long runId) {
+    this.heap = heap;
     this.node = node;
     this.calls = calls;
     this.router = router;
     this.threads = threads;
-    scanner = new Scanner(threads);
+    scanner = new Scanner(threads.requests());
     seeds = new SplittableRandom(runId);
   }
 
@@ -53,7 +95,22 @@ public final class SnapshotScans {
     return new OfKeyspace(keyspace, seeds.split());
   }
 
-  private record Taken(long id, CutAttempt attempt, List<CutShard> shards) {}
+  private synchronized Pools poolsOf(String keyspace) {
+    if (!byKeyspace.containsKey(keyspace)) {
+      byKeyspace.keySet().removeIf(name -> node.map().shardsOf(name).isEmpty());
+    }
+    return byKeyspace.computeIfAbsent(
+        keyspace, _ -> new Pools(heap.ledger("snapshots"), node.clock()));
+  }
+
+  private record Taken(long id, CutAttempt attempt, List<CutShard> shards, FairPool.Turn place) {
+
+    void release() {
+      try (place) {
+        attempt.release();
+      }
+    }
+  }
 
   private final class OfKeyspace implements Snapshot {
     private final String keyspace;
@@ -102,31 +159,66 @@ public final class SnapshotScans {
           : new ShardScan.Refused(new Outcome.Busy());
     }
 
-    /** Tries again at random times, as cuts at the same time refuse each other. */
     private Optional<Outcome.Refusal> take(long deadlineNanos) {
-      for (long pause = PAUSE_NANOS_MIN; ; pause = Math.min(2 * pause, PAUSE_NANOS_MAX)) {
-        Optional<Outcome.Refusal> refusal =
-            router.refusalOfLevel(FeatureLevel.CROSS_SHARD_TRANSACTIONS);
-        if (refusal.isPresent() || node.map().shardsOf(keyspace).isEmpty()) {
-          return refusal.or(() -> Optional.of(router.notFound(keyspace)));
-        }
-        try {
-          taken = Optional.of(attempt());
-          return Optional.empty();
-        } catch (CutRefusedException e) {
-          long wait = random.nextLong(pause / 2, pause);
-          if (deadlineNanos - node.clock().nanos() < wait) {
-            return Optional.of(
-                e.reason() == CutRefusedException.Reason.IN_USE
-                    ? new Outcome.Busy()
-                    : new Outcome.NoLeader());
-          }
-          node.clock().sleepNanos(this, wait);
+      Pools pools = poolsOf(keyspace);
+      FairPool.Turn place = pools.open().enqueue(Requester.current(), 1);
+      try {
+        return place.await(deadlineNanos)
+            ? cut(pools.pauses(), place, deadlineNanos)
+            : Optional.of(new Outcome.Busy());
+      } finally {
+        if (taken.isEmpty()) {
+          place.close();
         }
       }
     }
 
-    private Taken attempt() {
+    /**
+     * Tries again at random times, as the cuts of several nodes refuse each other. It doesn't back
+     * off: the node that has waited longest would have the least chance.
+     */
+    private Optional<Outcome.Refusal> cut(
+        FairPool pauses, FairPool.Turn place, long deadlineNanos) {
+      Outcome.Refusal last = new Outcome.Busy();
+      FairPool.Turn pause = pauses.enqueue(Requester.current(), 1);
+      try {
+        while (pause.await(deadlineNanos)) {
+          Optional<Outcome.Refusal> refusal =
+              router.refusalOfLevel(FeatureLevel.CROSS_SHARD_TRANSACTIONS);
+          if (refusal.isPresent() || node.map().shardsOf(keyspace).isEmpty()) {
+            return refusal.or(() -> Optional.of(router.notFound(keyspace)));
+          }
+          refusal = CompletableFuture.supplyAsync(() -> tryCut(place), threads.cuts()).join();
+          long wait = random.nextLong(PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
+          if (refusal.isEmpty() || deadlineNanos - node.clock().nanos() < wait) {
+            return refusal;
+          }
+          last = refusal.get();
+          node.clock().sleepNanos(this, wait);
+          // It is in line again before it lets go, so no tenant that holds more comes between.
+          FairPool.Turn next = pauses.enqueue(Requester.current(), 1);
+          pause.close();
+          pause = next;
+        }
+        return Optional.of(last);
+      } finally {
+        pause.close();
+      }
+    }
+
+    private Optional<Outcome.Refusal> tryCut(FairPool.Turn place) {
+      try {
+        taken = Optional.of(attempt(place));
+        return Optional.empty();
+      } catch (CutRefusedException e) {
+        return Optional.of(
+            e.reason() == CutRefusedException.Reason.IN_USE
+                ? new Outcome.Busy()
+                : new Outcome.NoLeader());
+      }
+    }
+
+    private Taken attempt(FairPool.Turn place) {
       ClusterState state = node.map().state().orElseThrow();
       long id = random.nextLong();
       var attempt = new CutAttempt(id, Purpose.SNAPSHOT, node, calls);
@@ -134,12 +226,12 @@ public final class SnapshotScans {
           attempt.run(
               state,
               KeyspaceSelection.named(state, List.of(keyspace), KeyspaceSelection.Modes.RAFT));
-      return new Taken(id, attempt, cut.keyspaces().getFirst().shards());
+      return new Taken(id, attempt, cut.keyspaces().getFirst().shards(), place);
     }
 
     @Override
     public void close() {
-      taken.ifPresent(cut -> threads.execute(cut.attempt()::release));
+      taken.ifPresent(cut -> threads.requests().execute(cut::release));
     }
   }
 }

@@ -25,7 +25,14 @@ record BackupFeature(
     var views = new PinnedViews(node.clock(), node.threads());
     var cuts = new CutHandler(node.readHost(), views, node.platform().heap());
     var sender = new CutRequestSender(context, node.peers(), node.deadlines(), cuts);
-    var snapshots = new SnapshotScans(context, sender, node.router(), node.threads(), node.runId());
+    var snapshots =
+        new SnapshotScans(
+            context,
+            sender,
+            node.router(),
+            new SnapshotScans.Threads(node.threads(), node.platform().urgentThreads()),
+            node.platform().heap(),
+            node.runId());
     var coordinator =
         new BackupCoordinator(
             context,

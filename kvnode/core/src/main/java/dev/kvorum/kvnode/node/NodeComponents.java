@@ -115,7 +115,9 @@ public final class NodeComponents {
             node.router(),
             leaderless.store(),
             raft.transactions(),
-            backups.snapshots()::open);
+            backups.snapshots()::open,
+            raft.records(),
+            raft.queues());
     features = List.of(hosting, disk, health, control, raft, leaderless, backups, comparisons);
     features.forEach(feature -> handlers.putAll(feature.handlers()));
     overview = new OverviewHandler(node.threads());

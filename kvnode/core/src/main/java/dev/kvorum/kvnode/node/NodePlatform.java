@@ -45,6 +45,11 @@ public interface NodePlatform {
   /** Runs each task on a virtual thread of its own. */
   Executor requestThreads();
 
+  /** For a task that its caller waits for, and that must not wait behind requests for a carrier. */
+  default Executor urgentThreads() {
+    return Runnable::run;
+  }
+
   ReadLimit readLimit();
 
   /** The time that the JVM's compilers have worked since its start. */

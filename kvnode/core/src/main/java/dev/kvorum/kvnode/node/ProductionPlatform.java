@@ -138,6 +138,11 @@ final class ProductionPlatform implements NodePlatform {
   }
 
   @Override
+  public Executor urgentThreads() {
+    return task -> Thread.ofPlatform().daemon().name("kvorum-urgent").start(task);
+  }
+
+  @Override
   public ReadLimit readLimit() {
     return ReadLimit.OF_PROCESS;
   }

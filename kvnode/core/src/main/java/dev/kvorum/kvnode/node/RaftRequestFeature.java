@@ -1,8 +1,10 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.kvnode.fair.ShardQueues;
 import dev.kvorum.kvnode.peer.PeerRequestKind.Handler;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.shard.route.ForwardHandler;
+import dev.kvorum.kvnode.shard.route.RecordReserve;
 import dev.kvorum.kvnode.shard.transaction.TransactionCoordinator;
 import dev.kvorum.kvnode.shard.transaction.TransactionRecovery;
 import java.util.Map;
@@ -11,7 +13,9 @@ import java.util.Map;
 record RaftRequestFeature(
     Map<Handler, RequestHandler> handlers,
     TransactionCoordinator transactions,
-    TransactionRecovery recovery)
+    TransactionRecovery recovery,
+    RecordReserve records,
+    ShardQueues queues)
     implements NodeFeature {
 
   static RaftRequestFeature of(NodeServices node) {
@@ -22,12 +26,16 @@ record RaftRequestFeature(
         Map.of(Handler.FORWARDS, node.forwards().counting(forwarded)),
         new TransactionCoordinator(
             node.context(), node.router(), node.platform().heap(), node.runId()),
-        new TransactionRecovery(node.context(), node.router(), node.liveness()::isSilent));
+        new TransactionRecovery(node.context(), node.router(), node.liveness()::isSilent),
+        new RecordReserve(node.map(), node.pressure(), node.platform().heap(), node.clock()),
+        new ShardQueues(node.map(), node.local()::backlog, node.platform().heap(), node.clock()));
   }
 
   @Override
   public void tick(long now) {
     transactions.tick(now);
+    records.tick(now);
+    queues.tick(now);
     recovery.tick(now);
   }
 }

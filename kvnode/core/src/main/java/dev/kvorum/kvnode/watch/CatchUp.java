@@ -1,12 +1,13 @@
 package dev.kvorum.kvnode.watch;
 
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.fair.FairPool;
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.route.MemoryQueue;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +59,8 @@ final class CatchUp {
 
   /** Returns the keys that are left. */
   private Optional<KeyRange> listPage(KeyRange rest) throws IOException {
-    try (var turn = watches.memory().ownPages().enqueue(WatchMemory.READ_BYTES)) {
+    try (var turn =
+        watches.memory().ownPages().enqueue(Requester.current(), WatchMemory.READ_BYTES)) {
       if (!await(turn)) {
         return Optional.of(rest);
       }
@@ -96,7 +98,8 @@ final class CatchUp {
 
   /** Returns the end of the hashes that have had their turn. */
   private long readPage(HashRange range) throws IOException {
-    try (var turn = watches.memory().ownPages().enqueue(WatchMemory.READ_BYTES)) {
+    try (var turn =
+        watches.memory().ownPages().enqueue(Requester.current(), WatchMemory.READ_BYTES)) {
       if (!await(turn)) {
         return HashRange.END;
       }
@@ -116,7 +119,7 @@ final class CatchUp {
   }
 
   /** False if the watch ends first. */
-  private boolean await(MemoryQueue.Turn turn) throws IOException {
+  private boolean await(FairPool.Turn turn) throws IOException {
     while (!turn.await(clock.nanos() + WatchedKeyspace.CHECK_INTERVAL_NANOS)) {
       if (!output.goesOn()) {
         return false;

@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.watch;
 
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.fair.FairPool;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
-import dev.kvorum.kvnode.shard.route.MemoryQueue;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -24,7 +24,7 @@ final class ChangeFeed {
 
   private final WatchContext context;
   private final WatchContext.Format format;
-  private final MemoryQueue memory;
+  private final SharedPage.Memory memory;
   private final PrefixIndex<Subscription> subscriptions = new PrefixIndex<>();
 
   /** Invariant: the prefix of each subscription begins with it. Other keys are not read. */
@@ -44,10 +44,10 @@ final class ChangeFeed {
   /** The keys that one reader reads. */
   record Assignment(long number, KeyRange keys) {}
 
-  ChangeFeed(WatchedKeyspace keyspace, MemoryQueue memory, byte[] prefix, WatchCursor start) {
+  ChangeFeed(WatchedKeyspace keyspace, FairPool pages, byte[] prefix, WatchCursor start) {
     context = keyspace.context();
     format = context.formats().apply(keyspace.changes());
-    this.memory = memory;
+    memory = new SharedPage.Memory(pages, keyspace.readers());
     commonPrefix = prefix;
     head = new Subscription.Next.UpToDate(start, Optional.empty());
   }

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.watch;
 
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
@@ -28,6 +29,7 @@ public final class ChangeStream implements AutoCloseable {
   private final byte[] prefix;
   private final KeyRange keys;
   private final BooleanSupplier isOver;
+  private final Requester requester = Requester.current();
   private final long reservedBytes;
 
   /** Counted while the watch has a cursor of its own. */
@@ -90,7 +92,7 @@ public final class ChangeStream implements AutoCloseable {
   /** Asks the shards that have changed since a cursor whether they can go on from it. */
   private Optional<ChangesResult> refusalOf(WatchCursor from, WatchCursor present) {
     Clock clock = keyspace.context().clock();
-    try (var turn = watches.memory().cursorChecks().enqueue(WatchMemory.READER_BYTES)) {
+    try (var turn = watches.memory().cursorChecks().enqueue(requester, WatchMemory.READER_BYTES)) {
       if (!turn.await(clock.nanos() + WatchedKeyspace.REQUEST_NANOS)) {
         return Optional.of(new ChangesResult.Refused(new Outcome.Busy()));
       }
@@ -194,6 +196,7 @@ public final class ChangeStream implements AutoCloseable {
 
   @Override
   public void close() {
-    watches.memory().account().release(reservedBytes + cursorBytes);
+    countCursor(0);
+    watches.memory().watches().release(requester, reservedBytes);
   }
 }

@@ -127,7 +127,7 @@ final class ShardReaders {
     }
 
     private long readLargePage() {
-      try (var turn = memory.sharedPages().enqueue(WatchMemory.READ_BYTES)) {
+      try (var turn = memory.sharedPages().enqueue(keyspace.readers(), WatchMemory.READ_BYTES)) {
         return turn.await(clock.nanos() + WatchedKeyspace.SILENCE_NANOS_MAX)
             ? take(keyspace.readChanges(positions(), assignment.keys()))
             : 0;

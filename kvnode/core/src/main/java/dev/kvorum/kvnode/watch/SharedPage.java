@@ -1,7 +1,8 @@
 package dev.kvorum.kvnode.watch;
 
+import dev.kvorum.kvnode.fair.FairPool;
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
-import dev.kvorum.kvnode.shard.route.MemoryQueue;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -24,14 +25,15 @@ final class SharedPage {
   /** The cursors of a feed for a client that has a part of a page, and all of it. */
   record Cursors(WatchCursor within, WatchCursor after) {}
 
+  record Memory(FairPool pool, Requester feed) {}
+
   private final List<Event> events;
   private final Cursors cursors;
-  private final MemoryQueue memory;
+  private final Memory memory;
   private final long bytes;
   private final AtomicInteger holders;
 
-  private SharedPage(
-      List<Event> events, Cursors cursors, MemoryQueue memory, long bytes, int holders) {
+  private SharedPage(List<Event> events, Cursors cursors, Memory memory, long bytes, int holders) {
     this.events = events;
     this.cursors = cursors;
     this.memory = memory;
@@ -48,7 +50,7 @@ final class SharedPage {
       Cursors cursors,
       int holders,
       WatchContext.Format format,
-      MemoryQueue memory) {
+      Memory memory) {
     int[] lengths =
         changes.stream().mapToInt(change -> write(format, change, new byte[0])).toArray();
     long bytes =
@@ -56,7 +58,7 @@ final class SharedPage {
             + Arrays.stream(lengths).sum()
             + (long) holders * HOLDER_BYTES
             + (long) cursors.after().positions().size() * WatchMemory.POSITION_BYTES;
-    if (!memory.tryReserve(bytes)) {
+    if (!memory.pool().tryReserve(memory.feed(), bytes)) {
       return Optional.empty();
     }
     List<Event> events = new ArrayList<>(lengths.length);
@@ -82,7 +84,7 @@ final class SharedPage {
 
   void release() {
     if (holders.decrementAndGet() == 0) {
-      memory.release(bytes);
+      memory.pool().release(memory.feed(), bytes);
     }
   }
 

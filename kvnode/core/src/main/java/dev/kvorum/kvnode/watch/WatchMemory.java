@@ -1,15 +1,20 @@
 package dev.kvorum.kvnode.watch;
 
+import dev.kvorum.kvnode.fair.FairPool;
+import dev.kvorum.kvnode.fair.PoolSize;
 import dev.kvorum.kvnode.heap.HeapAccount;
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.route.MemoryQueue;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiFunction;
 
 /**
  * What the parts of watches cost, and where they wait for it.
  *
+ * @param watches for what each watch takes as long as it lasts
  * @param ownPages for watches that read for themselves; a slow client may hold its page for long
  * @param sharedPages for shared readers, which so never wait for a client
  * @param queuedPages for encoded pages until all their clients have them
@@ -17,10 +22,11 @@ import java.util.concurrent.Semaphore;
  */
 record WatchMemory(
     HeapAccount account,
-    MemoryQueue ownPages,
-    MemoryQueue sharedPages,
-    MemoryQueue queuedPages,
-    MemoryQueue cursorChecks) {
+    FairPool watches,
+    FairPool ownPages,
+    FairPool sharedPages,
+    FairPool queuedPages,
+    FairPool cursorChecks) {
   /** What a watch adds to its connection: the request, the response and a deeper stack. */
   static final int WATCH_BYTES = 10 << 10;
 
@@ -44,18 +50,24 @@ record WatchMemory(
   /** Keeps the requests to other nodes few, however large the heap is. */
   private static final int READS_MAX = 64;
 
-  static WatchMemory of(HeapAccount account, Clock clock) {
+  static WatchMemory of(HeapBudget heap, Clock clock) {
+    HeapAccount account = heap.account(HeapShare.WATCHES);
     // At least one read, and almost as much for pages that slow clients hold.
     long bytes =
         Math.clamp(account.limitBytes() / 2, 2L * READ_BYTES - 1, (long) READS_MAX * READ_BYTES);
+    BiFunction<Long, Integer, FairPool> pool =
+        (max, overdraft) ->
+            new FairPool(
+                heap.ledger("watch-bytes"),
+                PoolSize.ofBytes(account, max, new Semaphore(overdraft)),
+                clock);
     return new WatchMemory(
         account,
-        new MemoryQueue(account, bytes, new Semaphore(READ_BYTES), clock),
-        new MemoryQueue(account, bytes / 2, new Semaphore(READ_BYTES), clock),
-        new MemoryQueue(
-            account, account.limitBytes(), new Semaphore(MemoryQueue.LITTLE_BYTES), clock),
-        new MemoryQueue(
-            account, (long) CURSOR_CHECKS_MAX * READER_BYTES, new Semaphore(READER_BYTES), clock));
+        pool.apply(account.limitBytes(), 0),
+        pool.apply(bytes, READ_BYTES),
+        pool.apply(bytes / 2, READ_BYTES),
+        pool.apply(account.limitBytes(), FairPool.LITTLE_BYTES),
+        pool.apply((long) CURSOR_CHECKS_MAX * READER_BYTES, READER_BYTES));
   }
 
   static long bytesOf(List<KeyChange> changes) {

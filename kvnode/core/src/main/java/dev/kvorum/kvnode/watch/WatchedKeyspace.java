@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.watch;
 
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Consistency;
@@ -36,6 +37,11 @@ record WatchedKeyspace(WatchContext context, String name, long id, WatchedChange
    * @param result a page if all shards have answered; only then the cursor counts
    */
   record Probe(ChangesResult result, WatchCursor cursor) {}
+
+  /** What the watches of all users share counts for the keyspace alone. */
+  Requester readers() {
+    return Requester.NODE.in(name);
+  }
 
   /** The ranges of its shards; none if it was dropped. */
   List<HashRange> shards() {

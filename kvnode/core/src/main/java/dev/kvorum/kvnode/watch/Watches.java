@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.watch;
 
-import dev.kvorum.kvnode.heap.HeapAccount;
+import dev.kvorum.kvnode.fair.Requester;
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
 import java.util.List;
@@ -20,9 +21,9 @@ public final class Watches {
   private final SharedProbes probes = new SharedProbes();
   private final Map<WatchedKeyspace, ChangeFeed> feeds = new ConcurrentHashMap<>();
 
-  public Watches(WatchContext context, HeapAccount account) {
+  public Watches(WatchContext context, HeapBudget heap) {
     this.context = context;
-    memory = WatchMemory.of(account, context.clock());
+    memory = WatchMemory.of(heap, context.clock());
   }
 
   /**
@@ -40,9 +41,12 @@ public final class Watches {
     long laterBytes =
         shards
             * (feeds.containsKey(keyspace) ? WatchMemory.POSITION_BYTES : WatchMemory.READER_BYTES);
-    return memory.account().freeBytes() >= bytes + laterBytes && memory.account().tryReserve(bytes)
-        ? Optional.of(new ChangeStream(this, keyspace, prefix, isOver, bytes))
-        : Optional.empty();
+    Requester requester = Requester.current();
+    if (!memory.watches().tryReserve(requester, bytes + laterBytes)) {
+      return Optional.empty();
+    }
+    memory.watches().release(requester, laterBytes);
+    return Optional.of(new ChangeStream(this, keyspace, prefix, isOver, bytes));
   }
 
   WatchMemory memory() {

@@ -41,11 +41,11 @@ class PinnedViewsTest {
   @Test
   void aViewThatNobodyAsksForIsClosed() {
     ShardViewPager unconfirmed = pages();
-    views.add(backup(CUT, 1), unconfirmed);
+    views.add(1, backup(CUT, 1), unconfirmed);
     pass(2_000);
     assertEquals(Optional.empty(), unconfirmed.read(0, 1));
     ShardViewPager confirmed = pages();
-    views.add(backup(OTHER, 1), confirmed);
+    views.add(1, backup(OTHER, 1), confirmed);
     views.renew(OTHER);
     pass(59_000);
     views.renew(OTHER);
@@ -58,23 +58,24 @@ class PinnedViewsTest {
   @Test
   void aShardHasOneViewWhichOnlyALaterAttemptReplaces() {
     ShardViewPager first = pages();
-    assertTrue(views.add(backup(CUT + 2, 1), first));
-    assertFalse(views.add(backup(OTHER, 1), pages()));
-    assertFalse(views.add(backup(CUT + 1, 1), pages()), "an earlier attempt that comes late");
-    assertTrue(views.add(backup(OTHER, 2), pages()));
-    assertTrue(views.add(backup(CUT + 3, 1), pages()));
+    assertTrue(views.add(1, backup(CUT + 2, 1), first));
+    assertFalse(views.add(1, backup(OTHER, 1), pages()));
+    assertFalse(views.add(1, backup(CUT + 1, 1), pages()), "an earlier attempt that comes late");
+    assertTrue(views.add(1, backup(OTHER, 2), pages()));
+    assertTrue(views.add(1, backup(CUT + 3, 1), pages()));
     assertEquals(Optional.empty(), first.read(0, 1));
     views.release(CUT + 2);
     assertTrue(views.find(CUT + 3, 1).isPresent());
   }
 
   @Test
-  void fourSnapshotsFitBesideABackup() {
-    for (int cut = 1; cut <= 5; cut++) {
+  void sixSnapshotsOfEachNodeFitBesideABackup() {
+    for (int cut = 1; cut <= 7; cut++) {
       assertEquals(
-          cut < 5, views.add(new CutRequest.Hold(100L * cut, 1, 0, Purpose.SNAPSHOT), pages()));
+          cut < 7, views.add(1, new CutRequest.Hold(100L * cut, 1, 0, Purpose.SNAPSHOT), pages()));
     }
-    assertTrue(views.add(backup(CUT, 1), pages()));
+    assertTrue(views.add(1, backup(CUT, 1), pages()));
+    assertTrue(views.add(2, new CutRequest.Hold(800, 1, 0, Purpose.SNAPSHOT), pages()));
     views.renew(100);
     pass(15_000);
     assertEquals(Optional.empty(), views.find(100, 1));

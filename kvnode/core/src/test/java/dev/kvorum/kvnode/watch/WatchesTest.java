@@ -22,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,7 +30,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class WatchesTest {
   private final HistoryStore store = new HistoryStore(64);
-  private final HeapAccount account = HeapBudget.ofHeap(54 << 20).account(HeapShare.WATCHES);
+  private final HeapBudget heap = HeapBudget.ofHeap(54 << 20);
+  private final HeapAccount account = heap.account(HeapShare.WATCHES);
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final AtomicInteger encodings = new AtomicInteger();
   private final Watches watches =
@@ -40,7 +42,7 @@ class WatchesTest {
               Clock.SYSTEM,
               _ -> (_, _) -> encodings.incrementAndGet(),
               new WatchContext.Limits(256, 10_000)),
-          account);
+          heap);
   private final List<Client> clients = new ArrayList<>();
 
   @AfterEach
@@ -157,7 +159,17 @@ class WatchesTest {
   void withoutRoomNewWatchesAreRefusedAndOthersGoOn() throws Exception {
     Client client = fromNow("");
     account.add(account.limitBytes());
-    assertTrue(watches.open("default", new byte[0], WatchedChanges.LATEST, () -> false).isEmpty());
+    List<ChangeStream> inReserve =
+        Stream.generate(
+                () -> watches.open("default", new byte[0], WatchedChanges.LATEST, () -> false))
+            .limit(100)
+            .flatMap(Optional::stream)
+            .toList();
+    assertEquals(
+        account.limitBytes() / 32 / WatchMemory.WATCH_BYTES,
+        inReserve.size(),
+        "a quarter of the reserve");
+    inReserve.forEach(ChangeStream::close);
     client.expect("a " + store.put("a", 1));
     assertEquals(0, store.ownReads.get(), "small pages are still shared");
     client.expect("a " + store.put("a", 1 << 20));

@@ -1,10 +1,7 @@
 package dev.kvorum.kvnode.http;
 
-import dev.kvorum.kvnode.http.common.HttpResponse;
-import dev.kvorum.kvnode.http.common.ProblemType;
-import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.ValueMemory;
-import java.util.concurrent.Semaphore;
+import dev.kvorum.kvnode.http.connection.RequestPlaces;
 
 /**
  * Limits the requests for {@code /kv} on a node's admin ports. Otherwise slow ones take all places
@@ -12,19 +9,17 @@ import java.util.concurrent.Semaphore;
  *
  * @param responses the memory of their responses, which is that of clients
  */
-record AdminKeyRequests(Semaphore places, ValueMemory responses) {
+record AdminKeyRequests(RequestPlaces places, ValueMemory responses) {
 
   /** Fewer than the spare connections that the plain port has when the heap's share is used up. */
   static final int IN_FLIGHT_MAX = 32;
 
-  static final HttpResponse BUSY =
-      Problems.answer(
-          ProblemType.BUSY,
-          "The admin ports answer "
-              + IN_FLIGHT_MAX
-              + " requests for /kv at a time: use the client port, or send this one again later.");
+  private static final String BUSY =
+      "The admin ports answer "
+          + IN_FLIGHT_MAX
+          + " requests for /kv at a time: use the client port, or send this one again later.";
 
   AdminKeyRequests(Listener.Resources ofClients) {
-    this(new Semaphore(IN_FLIGHT_MAX), ofClients.responseMemory());
+    this(new RequestPlaces(ofClients.memory(), IN_FLIGHT_MAX, BUSY), ofClients.responseMemory());
   }
 }

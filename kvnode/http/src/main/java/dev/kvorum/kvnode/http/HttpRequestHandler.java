@@ -1,17 +1,16 @@
 package dev.kvorum.kvnode.http;
 
 import dev.kvorum.kvnode.http.auth.CrossSiteFilter;
-import dev.kvorum.kvnode.http.common.HeapProblems;
+import dev.kvorum.kvnode.http.common.AnswerMemory;
 import dev.kvorum.kvnode.http.common.HttpResponse;
-import dev.kvorum.kvnode.http.common.ProblemType;
-import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.Service;
 import dev.kvorum.kvnode.http.common.ThrownResponses;
 import dev.kvorum.kvnode.http.common.ValueMemory;
-import dev.kvorum.kvnode.http.connection.Connections;
+import dev.kvorum.kvnode.http.connection.RequestPlaces;
 import dev.kvorum.kvnode.http.connection.TrackedConnection;
 import dev.kvorum.kvnode.http.kv.EventWriter;
 import dev.kvorum.kvnode.http.kv.KvPath;
+import dev.kvorum.kvnode.http.kv.WatchService;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.ServerRequest;
@@ -27,62 +26,54 @@ final class HttpRequestHandler implements Handler {
 
   private final CrossSiteFilter guard;
   private final Service service;
-  private final Service checked = this::answer;
-  private final Connections connections;
   private final Metrics metrics;
-  private final int inFlightMax;
+  private final RequestPlaces places;
   private final ValueMemory responses;
   private final Optional<AdminKeyRequests> adminKeys;
 
   HttpRequestHandler(
-      CrossSiteFilter guard,
-      Service service,
-      Connections connections,
-      Metrics metrics,
-      Listener.Resources resources) {
+      CrossSiteFilter guard, Service service, Metrics metrics, Listener.Resources resources) {
     this.guard = guard;
     this.service = service;
-    this.connections = connections;
     this.metrics = metrics;
-    inFlightMax = resources.limits().requests().inFlightMax();
+    int inFlightMax = resources.limits().requests().inFlightMax();
+    places =
+        new RequestPlaces(
+            resources.memory(),
+            inFlightMax,
+            "The node answers "
+                + inFlightMax
+                + " requests at a time: send this one again a little later.");
     responses = resources.responseMemory();
     adminKeys = resources.keys();
   }
 
   @Override
   public void handle(ServerRequest request, ServerResponse response) {
-    if (adminKeys.isEmpty() || !request.prologue().uriPath().rawPath().startsWith(KvPath.ROOT)) {
-      respond(request, response, checked, responses);
-      return;
+    if (adminKeys.isPresent() && isBelow(KvPath.ROOT, request)) {
+      respond(request, response, adminKeys.get().places(), adminKeys.get().responses());
+    } else {
+      respond(request, response, places, responses);
     }
-    AdminKeyRequests keys = adminKeys.get();
-    if (!keys.places().tryAcquire()) {
-      respond(request, response, _ -> AdminKeyRequests.BUSY, keys.responses());
-      return;
-    }
-    try {
-      respond(request, response, checked, keys.responses());
-    } finally {
-      keys.places().release();
-    }
+    TrackedConnection.current().restIfPipelined();
+  }
+
+  private static boolean isBelow(String root, ServerRequest request) {
+    return request.prologue().uriPath().rawPath().startsWith(root);
   }
 
   private void respond(
-      ServerRequest request, ServerResponse response, Service answers, ValueMemory values) {
+      ServerRequest request, ServerResponse response, RequestPlaces inFlight, ValueMemory values) {
     long began = System.nanoTime();
-    var httpExchange = new HttpExchange(request, response, TrackedConnection.current());
+    TrackedConnection connection = TrackedConnection.current();
+    var httpExchange = new HttpExchange(request, response, connection);
     response.whenSent(httpExchange::sent);
     guard.responseHeaders(request.headers()).forEach(response::header);
-    HttpResponse httpResponse = answers.answer(request);
-    int bytes = httpResponse.bytes();
-    if (!values.tryReserve(bytes)) {
-      httpResponse = Problems.answer(HeapProblems.REQUESTS);
-      bytes = 0;
-    }
-    try {
+    HttpResponse httpResponse;
+    try (var memory = new AnswerMemory(values)) {
+      connection.admitTo(inFlight, memory);
+      httpResponse = memory.keepOrRefuse(answer(request, connection));
       httpExchange.send(httpResponse);
-    } finally {
-      values.release(bytes);
     }
     if (httpResponse.headers().contains(EventWriter.CONTENT_TYPE)) {
       metrics.streamEnded(httpResponse.status().code());
@@ -95,15 +86,12 @@ final class HttpRequestHandler implements Handler {
     httpExchange.discardBody();
   }
 
-  private HttpResponse answer(ServerRequest request) {
-    if (connections.requests() > inFlightMax) {
-      return Problems.answer(
-          ProblemType.BUSY,
-          "The node answers "
-              + inFlightMax
-              + " requests at a time: send this one again a little later.");
-    }
+  private HttpResponse answer(ServerRequest request, TrackedConnection connection) {
     try {
+      // The services of keyspaces admit a request when they know its user.
+      if (!isBelow(KvPath.ROOT, request) && !isBelow(WatchService.ROOT, request)) {
+        connection.admit();
+      }
       return guard.refusalOrPreflight(request).orElseGet(() -> service.answer(request));
     } catch (RuntimeException | Error e) {
       return ThrownResponses.of(e, request);

@@ -1,8 +1,6 @@
 package dev.kvorum.kvnode.http;
 
-import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapBudget;
-import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.http.auth.CrossSiteFilter;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpOptions;
@@ -71,25 +69,20 @@ final class Listener {
    * @param keys the separate limits of {@code /kv}; empty for a client port
    */
   record Resources(
-      HttpLimits limits,
-      HeapAccount connections,
-      RequestMemory memory,
-      Optional<AdminKeyRequests> keys) {
+      HttpLimits limits, HeapBudget heap, RequestMemory memory, Optional<AdminKeyRequests> keys) {
     static Resources of(HttpOptions options, Function<HeapBudget, RequestMemory> memory) {
       return new Resources(
-          options.limits(),
-          options.heap().account(HeapShare.CONNECTIONS),
-          memory.apply(options.heap()),
-          Optional.empty());
+          options.limits(), options.heap(), memory.apply(options.heap()), Optional.empty());
     }
 
     Resources with(AdminKeyRequests adminKeys) {
-      return new Resources(limits, connections, memory, Optional.of(adminKeys));
+      return new Resources(limits, heap, memory, Optional.of(adminKeys));
     }
 
     /** A new stage for responses. */
     ValueMemory responseMemory() {
-      return memory.stage(limits.requests().largeBytesMax(), 2); // Helidon copies a body
+      // Helidon copies a body.
+      return memory.stage("answer-bytes", limits.requests().largeBytesMax(), 2);
     }
   }
 
@@ -103,7 +96,7 @@ final class Listener {
     HttpLimits limits = resources.limits();
     var memory =
         new ConnectionMemory(
-            resources.connections(),
+            resources.heap(),
             listenAddress.tls().isPresent()
                 ? ConnectionMemory.TLS_BYTES
                 : ConnectionMemory.PLAIN_BYTES,
@@ -111,8 +104,7 @@ final class Listener {
     var connections =
         new Connections(
             limits.timeouts(), listenAddress.tls().orElse(ClientSocket.Plain::new), memory);
-    var httpRequestHandler =
-        new HttpRequestHandler(guard, service, connections, metrics, resources);
+    var httpRequestHandler = new HttpRequestHandler(guard, service, metrics, resources);
     var server =
         WebServer.builder()
             .host(listenAddress.host())
@@ -155,6 +147,10 @@ final class Listener {
             interval,
             interval,
             TimeUnit.NANOSECONDS);
+    long often = Connections.SPARE_CHECK_INTERVAL.toNanos();
+    var _ =
+        watch.scheduleWithFixedDelay(
+            connections::freeSparePlaces, often, often, TimeUnit.NANOSECONDS);
     return watch;
   }
 

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
+import dev.kvorum.kvnode.fair.ShardQueues;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Consistency;
@@ -13,12 +14,15 @@ import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
 import dev.kvorum.kvnode.shard.route.ReadGroup;
+import dev.kvorum.kvnode.shard.route.RecordReserve;
 import dev.kvorum.kvnode.shard.route.Snapshot;
 import dev.kvorum.kvnode.shard.transaction.TransactionCoordinator;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Hands each request to the store for the mode of its keyspace.
@@ -32,10 +36,13 @@ public record KeyspaceStores(
     KeyValueStore raft,
     KeyValueStore leaderless,
     TransactionCoordinator transactions,
-    Function<String, Snapshot> snapshots)
+    Function<String, Snapshot> snapshots,
+    RecordReserve records,
+    ShardQueues queues)
     implements KeyValueStore {
 
   private KeyValueStore of(String keyspace) {
+    queues.noteRequest();
     if (map.shardsOf(keyspace).isEmpty()) {
       var _ = raft.layout(keyspace); // asks for a newer map: it may have been made just now
     }
@@ -50,13 +57,17 @@ public record KeyspaceStores(
   @Override
   public Outcome.OfWrite write(String keyspace, Command command, long deadlineNanos) {
     KeyValueStore store = of(keyspace);
-    if (!(command instanceof Transaction given) || isLeaderless(keyspace)) {
-      return store.write(keyspace, command, deadlineNanos);
-    }
-    Transaction transaction = given.withoutNeedlessId();
-    return transaction.isInOnePartition()
-        ? store.write(keyspace, transaction, deadlineNanos)
-        : transactions.commit(keyspace, transaction, deadlineNanos);
+    Command sent = command instanceof Transaction given ? given.withoutNeedlessId() : command;
+    Supplier<Outcome.OfWrite> write =
+        () ->
+            sent instanceof Transaction transaction
+                    && !isLeaderless(keyspace)
+                    && !transaction.isInOnePartition()
+                ? transactions.commit(keyspace, transaction, deadlineNanos)
+                : store.write(keyspace, sent, deadlineNanos);
+    return queues
+        .send(keyspace, sent, deadlineNanos, () -> records.write(keyspace, sent, write))
+        .orElseGet(Outcome.Busy::new);
   }
 
   @Override
@@ -76,7 +87,11 @@ public record KeyspaceStores(
 
   @Override
   public List<Outcome.OfWrite> writeGroup(String keyspace, WriteGroup group, long deadlineNanos) {
-    return of(keyspace).writeGroup(keyspace, group, deadlineNanos);
+    KeyValueStore store = of(keyspace);
+    Supplier<List<Outcome.OfWrite>> write = () -> store.writeGroup(keyspace, group, deadlineNanos);
+    return queues
+        .send(keyspace, group, deadlineNanos, () -> records.writeGroup(keyspace, group, write))
+        .orElseGet(() -> Collections.nCopies(group.writes().size(), new Outcome.Busy()));
   }
 
   @Override

@@ -23,7 +23,7 @@ public record DedupeRecord(
   private static final int DIGEST_BYTES = 16;
 
   /** So many outcomes of operations take as much memory as the record of a single write. */
-  private static final int OUTCOMES_PER_KEY = 8;
+  static final int OUTCOMES_PER_KEY = 8;
 
   boolean isOfRequest(byte[] otherDigest) {
     return Arrays.equals(digest, otherDigest);

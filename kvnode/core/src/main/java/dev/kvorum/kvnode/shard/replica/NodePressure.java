@@ -80,6 +80,17 @@ public final class NodePressure {
     silentNodes.retainAll(nodes);
   }
 
+  /**
+   * Whether a shard's leader will soon refuse new records for retries, as far as this node's own
+   * replicas show.
+   *
+   * @param userBytes the records of the user that asks, in all keyspaces
+   * @param comingBytes records that are on their way
+   */
+  public boolean isShortOfRecords(ShardDescriptor shard, long userBytes, long comingBytes) {
+    return idempotency.isShort(shard, userBytes, comingBytes);
+  }
+
   /** Whether a write to the shard would need a voter whose disk is full. */
   boolean needsFullDisk(long shard) {
     return !nodesWithFullDisk.isEmpty() && map.shard(shard).filter(this::needsFullDisk).isPresent();

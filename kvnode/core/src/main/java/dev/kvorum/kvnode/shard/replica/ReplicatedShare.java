@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.machine.RecordSizes;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -30,6 +31,11 @@ final class ReplicatedShare {
 
   /** A keyspace leaves this part of its idempotency records' size free for the other keyspaces. */
   private static final int KEYSPACE_HEADROOM_PART = 3;
+
+  /** A user leaves more than a replica does, and more than one of several keyspaces. */
+  private static final int USER_HEADROOM_PART = 4;
+
+  private static final int USER_HEADROOM_PART_AMONG_KEYSPACES = 2;
 
   /** A report is outdated when this node has grown by this part of the reported room. */
   private static final int OUTDATED_PART = 8;
@@ -103,6 +109,33 @@ final class ReplicatedShare {
 
   private boolean hasSeveralKeyspaces() {
     return map.state().filter(state -> state.keyspaces().size() > 1).isPresent();
+  }
+
+  /**
+   * See {@link NodePressure#isShortOfRecords}. Without a replica of the shard, the others of its
+   * keyspace stand for it.
+   */
+  boolean isShort(ShardDescriptor shard, long userBytes, long comingBytes) {
+    int part = hasSeveralKeyspaces() ? USER_HEADROOM_PART_AMONG_KEYSPACES : USER_HEADROOM_PART;
+    long heapBytesMax = (budget.freeBytesAtRest(share) - comingBytes) * part - comingBytes;
+    long tableBytesMax =
+        RecordSizes.TABLE_BYTES_MAX - RecordSizes.TABLE_BYTES_MAX / HEADROOM_PART - comingBytes;
+    if (account.usedBytes() <= Math.min(heapBytesMax, tableBytesMax)) {
+      return false;
+    }
+    List<Part> ofKeyspace = partsOf(shard.keyspace());
+    boolean isHere = ofKeyspace.stream().anyMatch(each -> each.shard == shard.id());
+    return Math.max(bytesOf(ofKeyspace), Math.min(userBytes, account.usedBytes())) > heapBytesMax
+        || ofKeyspace.stream()
+            .anyMatch(each -> (!isHere || each.shard == shard.id()) && each.bytes > tableBytesMax);
+  }
+
+  private List<Part> partsOf(String keyspace) {
+    return parts.stream().filter(part -> part.keyspace().equals(keyspace)).toList();
+  }
+
+  private static long bytesOf(List<Part> some) {
+    return some.stream().mapToLong(part -> part.bytes).sum();
   }
 
   Part open(long shard) {
@@ -179,15 +212,8 @@ final class ReplicatedShare {
           share == HeapShare.IDEMPOTENCY
               && account.usedBytes() / KEYSPACE_HEADROOM_PART > freeBytes;
       return isShort && hasSeveralKeyspaces()
-          ? Math.max(ofReplica, keyspaceBytes() / KEYSPACE_HEADROOM_PART)
+          ? Math.max(ofReplica, bytesOf(partsOf(keyspace())) / KEYSPACE_HEADROOM_PART)
           : ofReplica;
-    }
-
-    private long keyspaceBytes() {
-      return parts.stream()
-          .filter(other -> other.keyspace().equals(keyspace()))
-          .mapToLong(other -> other.bytes)
-          .sum();
     }
 
     private String keyspace() {

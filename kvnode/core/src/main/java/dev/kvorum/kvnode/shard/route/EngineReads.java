@@ -1,8 +1,12 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.fair.FairPool;
+import dev.kvorum.kvnode.fair.Places;
+import dev.kvorum.kvnode.fair.PoolSize;
+import dev.kvorum.kvnode.heap.TenantLedger;
+import dev.kvorum.kvnode.shard.replica.Clock;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
@@ -17,26 +21,44 @@ import java.util.function.Supplier;
  */
 final class EngineReads implements ReadLimit {
 
-  /** More than a disk can serve at once; each may cost a thread while it waits. */
-  private static final int WAITING_MAX = 64;
+  /** A scan may hold several copies of the largest value before a share counts them. */
+  private static final int HEAP_BYTES_PER_READ = 6 << 20;
+
+  /** A heap of this size has no room for those. */
+  private static final int BASE_HEAP_BYTES = 40 << 20;
+
+  /** 64 are more than a disk can serve at once; each may cost a thread while it waits. */
+  private static final int WAITING_MAX =
+      Math.clamp((Runtime.getRuntime().maxMemory() - BASE_HEAP_BYTES) / HEAP_BYTES_PER_READ, 2, 64);
+
+  private static final int RESERVE = 4;
+
+  /**
+   * A read may have spent its attempt on a read index, and a refusal here would end its request.
+   */
+  private static final long WAIT_NANOS_MIN = Duration.ofMillis(500).toNanos();
 
   /** One for the process, as the carriers are. */
   static final EngineReads OF_PROCESS = new EngineReads(CarrierThreads.OF_PROCESS);
 
   private final CarrierThreads carrierThreads;
-  private final int readsMax;
-  private final Semaphore permits;
+  private final Places places;
   private final LongAdder ended = new LongAdder();
 
   private EngineReads(CarrierThreads carrierThreads) {
     this.carrierThreads = carrierThreads;
-    readsMax = carrierThreads.defaultCount() + WAITING_MAX;
-    permits = new Semaphore(readsMax);
+    places =
+        new Places(
+            carrierThreads.defaultCount(),
+            new FairPool(
+                TenantLedger.unlisted(), PoolSize.ofPlaces(WAITING_MAX, RESERVE), Clock.SYSTEM));
   }
 
   @Override
   public <T> Optional<T> read(Supplier<T> read, long timeoutNanos) {
-    if (!permits.tryAcquire() && !awaitPermit(timeoutNanos)) {
+    Optional<Places.Taken> place =
+        places.reserve(() -> System.nanoTime() + Math.max(timeoutNanos, WAIT_NANOS_MIN));
+    if (place.isEmpty()) {
       return Optional.empty();
     }
     try {
@@ -44,7 +66,7 @@ final class EngineReads implements ReadLimit {
       return Optional.of(read.get());
     } finally {
       ended.increment();
-      permits.release();
+      place.get().release();
     }
   }
 
@@ -54,20 +76,11 @@ final class EngineReads implements ReadLimit {
   }
 
   int active() {
-    return readsMax - permits.availablePermits();
+    return places.used();
   }
 
   /** The number of reads that have ended. */
   long ended() {
     return ended.sum();
-  }
-
-  private boolean awaitPermit(long timeoutNanos) {
-    try {
-      return permits.tryAcquire(timeoutNanos, TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
   }
 }

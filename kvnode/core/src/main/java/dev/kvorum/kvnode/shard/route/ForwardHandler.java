@@ -1,8 +1,10 @@
 package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.engine.EngineException;
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -106,10 +108,14 @@ public final class ForwardHandler implements RequestHandler {
     if (shards.size() < scan.shards().size()) {
       return notServedHere(scan);
     }
-    try (var memory = local.scanMemory().open(ScanMemory.FORWARDED)) {
+    String keyspace = map.shard(scan.shard()).map(ShardDescriptor::keyspace).orElse("");
+    try (var memory = local.scanMemory().open(keyspace)) {
       ShardScan page =
-          new LocalScan(local, threads, shards, scan.request().consistency(), deadline)
-              .read(scan.request(), memory);
+          Requester.binding(() -> Requester.NODE.in(keyspace))
+              .call(
+                  () ->
+                      new LocalScan(local, threads, shards, scan.request().consistency(), deadline)
+                          .read(scan.request(), memory));
       return page instanceof ShardScan.Unavailable && shards.size() == 1
           ? notServedHere(scan)
           : ReplyCodec.encode(page);

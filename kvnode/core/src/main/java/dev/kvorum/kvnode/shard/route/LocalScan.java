@@ -127,6 +127,9 @@ final class LocalScan {
   private ShardScan readAll(ScanRequest request, ScanMemory.Reservation memory) {
     var draft = new PageBuilder(request);
     for (int from = 0; from < shards.size(); from += MERGED_MAX) {
+      if (from > 0 && memory.lacksMuch()) {
+        return new ShardScan.Refused(new Outcome.Busy()); // the next read may wait
+      }
       List<LocalShard> some = shards.subList(from, Math.min(shards.size(), from + MERGED_MAX));
       List<ShardScan> answers = readSome(some, request.within(draft.remainingRange()), memory);
       if (answers.size() == 1 && some.size() == shards.size()) {
@@ -152,7 +155,26 @@ final class LocalScan {
         // Reading them one by one shows which replica has failed, and how.
       }
     }
-    return Parallel.map(some, shard -> readOne(shard, request, memory), threads);
+    if (some.size() == 1 || !fansOut) {
+      return Parallel.map(some, shard -> readOne(shard, request, memory), threads);
+    }
+    return fanOut(some, request, memory).orElseGet(() -> readSome(some, request, memory));
+  }
+
+  /**
+   * Empty if the memory has run short. Each shard reads a row even then, which must not be held
+   * until the slowest one has answered.
+   */
+  private Optional<List<ShardScan>> fanOut(
+      List<LocalShard> some, ScanRequest request, ScanMemory.Reservation memory) {
+    List<Optional<ShardScan>> answers =
+        Parallel.map(
+            some,
+            shard -> Optional.of(readOne(shard, request, memory)).filter(_ -> !memory.isShort()),
+            threads);
+    return memory.isShort()
+        ? Optional.empty()
+        : Optional.of(answers.stream().map(Optional::orElseThrow).toList());
   }
 
   private ShardScan readOne(LocalShard shard, ScanRequest request, ScanMemory.Reservation memory) {

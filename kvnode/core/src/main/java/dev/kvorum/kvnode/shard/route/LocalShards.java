@@ -132,6 +132,14 @@ public final class LocalShards {
     return shard(shard).map(LocalShard::replica);
   }
 
+  /** The committed entries that a shard's replica here has yet to apply. */
+  public long backlog(long shard) {
+    return replicaOfShard(shard)
+        .map(RaftReplica::status)
+        .map(status -> status.commit() - status.applied())
+        .orElse(0L);
+  }
+
   public Collection<RaftReplica> replicas() {
     return byReplica.values();
   }

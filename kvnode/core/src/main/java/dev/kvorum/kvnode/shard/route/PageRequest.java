@@ -42,6 +42,8 @@ final class PageRequest implements RequestRetry.Request<List<ShardDescriptor>, S
   /** How often the answers made no page: any of the replicas may be behind. */
   private int incompleteRounds;
 
+  private Outcome.Refusal whenTimedOut = new Outcome.NoLeader();
+
   /**
    * @param threads runs each task on a thread of its own
    * @param withoutKeyspace the outcome if the map has no such keyspace
@@ -78,7 +80,7 @@ final class PageRequest implements RequestRetry.Request<List<ShardDescriptor>, S
 
   @Override
   public ScanResult timedOut() {
-    return new ScanResult.Refused(new Outcome.NoLeader());
+    return new ScanResult.Refused(whenTimedOut);
   }
 
   @Override
@@ -109,6 +111,7 @@ final class PageRequest implements RequestRetry.Request<List<ShardDescriptor>, S
      * leader, no rows of the others are read or held.
      */
     Optional<ScanResult> read(List<ShardDescriptor> shards) {
+      long attemptEndNanos = untilNanos();
       List<ShardDescriptor> asked = draft.stillToAsk(shards);
       Map<Boolean, List<ShardDescriptor>> byFailure =
           asked.stream()
@@ -121,6 +124,11 @@ final class PageRequest implements RequestRetry.Request<List<ShardDescriptor>, S
         Optional<ScanResult> page = draft.page();
         incompleteRounds += page.isEmpty() ? 1 : 0;
         return page;
+      }
+      if (failure.get() instanceof ShardScan.Refused(Outcome.Busy busy)
+          && node.clock().nanos() - attemptEndNanos >= 0) {
+        whenTimedOut = busy; // only this attempt has run out of time in a queue
+        return Optional.empty();
       }
       return failure.get() instanceof ShardScan.Refused(Outcome.Refusal why)
               && !(why instanceof Outcome.NoLeader)

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.fair.Requester;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,10 +17,11 @@ public final class Parallel {
    * The first call is made on this thread.
    */
   public static <T, R> List<R> map(List<T> items, Function<T, R> call, Executor threads) {
+    Executor inheriting = task -> threads.execute(Requester.inherit(task));
     List<CompletableFuture<R>> others =
         items.stream()
             .skip(1)
-            .map(item -> CompletableFuture.supplyAsync(() -> call.apply(item), threads))
+            .map(item -> CompletableFuture.supplyAsync(() -> call.apply(item), inheriting))
             .toList();
     List<R> results = new ArrayList<>(items.size());
     try {

@@ -1,27 +1,22 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.fair.FairPool;
+import dev.kvorum.kvnode.fair.PoolSize;
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the memory of the pages that scans are gathering. A page reserves it as it grows, so one
- * that waits for a shard holds only the rows that it has. One keyspace gets half of it at most. Any
- * thread.
+ * that waits for a shard holds only the rows that it has. Any thread.
  */
 public final class ScanMemory {
-
-  /** Stands for all keyspaces in the requests of other nodes. */
-  static final String FORWARDED = "";
 
   /** For a page of the largest rows, while one answer after the other is merged into it. */
   static final int LARGEST_PAGE_BYTES = 6 << 20;
@@ -34,21 +29,15 @@ public final class ScanMemory {
   /** Pages up to this size pass those that wait for memory. */
   private static final int SHORT_PAGE_BYTES = 256 << 10;
 
-  private final MemoryQueue ofNode;
-  private final long keyspaceBytesMax;
-  private final Clock clock;
-  private final Map<String, KeyspaceQueue> byKeyspace = new ConcurrentHashMap<>();
-
-  /**
-   * @param pages how many use it; without any it is removed
-   */
-  private record KeyspaceQueue(MemoryQueue queue, int pages) {}
+  private final FairPool pool;
 
   public ScanMemory(HeapBudget heap, Clock clock) {
-    this.clock = clock;
     HeapAccount account = heap.account(HeapShare.REQUESTS);
-    ofNode = new MemoryQueue(account, account.limitBytes() / 2, heap.requestOverdraft(), clock);
-    keyspaceBytesMax = account.limitBytes() / 4;
+    pool =
+        new FairPool(
+            heap.ledger("scan-bytes"),
+            PoolSize.ofBytes(account, account.limitBytes() / 2, heap.requestOverdraft()),
+            clock);
   }
 
   /**
@@ -72,38 +61,20 @@ public final class ScanMemory {
 
   /** For one page; the caller closes it. */
   Reservation open(String keyspace) {
-    return new Reservation(keyspace);
-  }
-
-  private MemoryQueue enter(String keyspace) {
-    return byKeyspace
-        .compute(
-            keyspace,
-            (_, used) ->
-                used == null
-                    ? new KeyspaceQueue(MemoryQueue.uncounted(keyspaceBytesMax, clock), 1)
-                    : new KeyspaceQueue(used.queue(), used.pages() + 1))
-        .queue();
-  }
-
-  private void leave(String keyspace) {
-    byKeyspace.computeIfPresent(
-        keyspace,
-        (_, used) -> used.pages() == 1 ? null : new KeyspaceQueue(used.queue(), used.pages() - 1));
+    return new Reservation(Requester.current().in(keyspace));
   }
 
   /** The memory of one page. Several threads may add to it. */
   public final class Reservation implements AutoCloseable {
 
-    private final String keyspace;
-    private @Nullable MemoryQueue ofKeyspace;
+    private final Requester requester;
     private long usedBytes;
     private long reservedBytes;
     private boolean isLargest;
-    private boolean isShort;
+    private volatile boolean isShort;
 
-    private Reservation(String keyspace) {
-      this.keyspace = keyspace;
+    private Reservation(Requester requester) {
+      this.requester = requester;
     }
 
     /** Counts rows, without waiting; false once there has been no room for some. */
@@ -117,10 +88,12 @@ public final class ScanMemory {
     }
 
     private boolean tryReserve(long bytes) {
-      MemoryQueue part = ofKeyspace();
-      boolean mustQueue =
-          usedBytes > SHORT_PAGE_BYTES && (part.hasWaiters() || ofNode.hasWaiters());
-      return !mustQueue && reserve(bytes, queue -> queue.tryReserve(bytes));
+      boolean mustQueue = usedBytes > SHORT_PAGE_BYTES && pool.hasWaiters();
+      if (mustQueue || !pool.tryReserve(requester, bytes)) {
+        return false;
+      }
+      reservedBytes += bytes;
+      return true;
     }
 
     synchronized long usedBytes() {
@@ -135,7 +108,12 @@ public final class ScanMemory {
       }
     }
 
-    synchronized boolean isShort() {
+    /** Whether it has large rows for which there was no room. */
+    synchronized boolean lacksMuch() {
+      return isShort && usedBytes - reservedBytes > SHORT_PAGE_BYTES;
+    }
+
+    boolean isShort() {
       return isShort;
     }
 
@@ -149,36 +127,15 @@ public final class ScanMemory {
      */
     boolean awaitLargestPage(long deadlineNanos) {
       release();
-      isLargest =
-          reserve(LARGEST_PAGE_BYTES, queue -> queue.reserve(LARGEST_PAGE_BYTES, deadlineNanos));
+      isLargest = pool.reserve(requester, LARGEST_PAGE_BYTES, deadlineNanos);
+      reservedBytes = isLargest ? LARGEST_PAGE_BYTES : 0;
       isShort = !isLargest;
       return isLargest;
     }
 
-    private boolean reserve(long bytes, Predicate<MemoryQueue> reserveIn) {
-      MemoryQueue part = ofKeyspace();
-      if (!reserveIn.test(part)) {
-        return false;
-      }
-      if (!reserveIn.test(ofNode)) {
-        part.release(bytes);
-        return false;
-      }
-      reservedBytes += bytes;
-      return true;
-    }
-
-    private MemoryQueue ofKeyspace() {
-      if (ofKeyspace == null) {
-        ofKeyspace = enter(keyspace);
-      }
-      return ofKeyspace;
-    }
-
     private void release() {
       if (reservedBytes > 0) {
-        ofNode.release(reservedBytes);
-        ofKeyspace().release(reservedBytes);
+        pool.release(requester, reservedBytes);
         reservedBytes = 0;
       }
     }
@@ -187,10 +144,6 @@ public final class ScanMemory {
     public synchronized void close() {
       isShort = true; // a late answer gets nothing
       release();
-      if (ofKeyspace != null) {
-        ofKeyspace = null;
-        leave(keyspace);
-      }
     }
   }
 }

@@ -1,5 +1,8 @@
 package dev.kvorum.kvnode.shard.transaction;
 
+import dev.kvorum.kvnode.fair.FairPool;
+import dev.kvorum.kvnode.fair.PoolSize;
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.log.FeatureLevel;
@@ -8,7 +11,6 @@ import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionPart;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import dev.kvorum.kvnode.shard.route.MemoryQueue;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.shard.route.ResultWaiter;
 import dev.kvorum.kvnode.shard.route.Router;
@@ -32,7 +34,7 @@ public final class TransactionCoordinator {
 
   private final NodeContext node;
   private final Router router;
-  private final MemoryQueue memory;
+  private final FairPool memory;
   private final Attempts attempts;
   private final TransactionStats stats;
 
@@ -43,8 +45,10 @@ public final class TransactionCoordinator {
     this.node = node;
     this.router = router;
     memory =
-        new MemoryQueue(
-            heap.account(HeapShare.REQUESTS), BYTES_MAX, heap.requestOverdraft(), node.clock());
+        new FairPool(
+            heap.ledger("transaction-bytes"),
+            PoolSize.ofBytes(heap.account(HeapShare.REQUESTS), BYTES_MAX, heap.requestOverdraft()),
+            node.clock());
     attempts = new Attempts(node, router, runId);
     stats = node.local().transactions();
   }
@@ -88,13 +92,14 @@ public final class TransactionCoordinator {
       long keyspace, TransactionPlan plan, List<TransactionPart> parts) {
     long bytes = heapBytes(plan.transaction(), parts.size());
     long now = node.clock().nanos();
-    if (!memory.reserve(bytes, now + (plan.deadlineNanos() - now) / 2)) {
+    Requester requester = Requester.current();
+    if (!memory.reserve(requester, bytes, now + (plan.deadlineNanos() - now) / 2)) {
       return Optional.of(new Outcome.Busy());
     }
     var result = new ResultWaiter<Optional<Outcome.OfWrite>>();
     Runnable whenDone =
         () -> {
-          memory.release(bytes);
+          memory.release(requester, bytes);
           result.accept(Optional.of(new Outcome.Unknown())); // only after an exception
         };
     var steps = new Steps(router, keyspace, node.clock(), whenDone);

@@ -15,7 +15,7 @@ class ScanMemoryTest {
 
   private static final int MIB = 1 << 20;
 
-  /** Scans get 25 MiB, and one keyspace half of that. */
+  /** Scans get 25 MiB, and a reserve of 3 MiB. */
   private final HeapBudget heap = new HeapBudget(100 * MIB);
 
   private final HeapAccount account = heap.account(HeapShare.REQUESTS);
@@ -38,12 +38,12 @@ class ScanMemoryTest {
         var second = memory.open("a");
         var third = memory.open("a");
         var other = memory.open("b")) {
-      assertTrue(first.awaitLargestPage(in(0)) && second.awaitLargestPage(in(0)));
+      assertTrue(first.add(19 * MIB) && second.awaitLargestPage(in(0)));
       assertFalse(third.add(MIB));
       assertTrue(third.isShort());
       assertFalse(third.awaitLargestPage(in(20)));
-      assertTrue(other.awaitLargestPage(in(0)));
-      assertTrue(other.add(100 * MIB), "the caller bounds such a page");
+      assertTrue(other.add(MIB));
+      assertTrue(second.add(100 * MIB), "the caller bounds such a page");
     }
     assertEquals(0, account.usedBytes());
   }
@@ -54,7 +54,7 @@ class ScanMemoryTest {
         var small = memory.open("a");
         var large = memory.open("a")) {
       var holder = memory.open("a");
-      assertTrue(holder.add(8 * MIB));
+      assertTrue(holder.add(20 * MIB));
       var waited = new CompletableFuture<Boolean>();
       Thread thread =
           Thread.ofPlatform().start(() -> waited.complete(waiter.awaitLargestPage(in(60_000))));

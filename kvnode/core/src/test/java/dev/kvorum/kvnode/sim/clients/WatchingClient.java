@@ -4,7 +4,6 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
 import dev.kvorum.kvnode.heap.HeapBudget;
-import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
@@ -163,7 +162,7 @@ public final class WatchingClient {
                   node.clock(),
                   _ -> (change, out) -> out.write(change.key()),
                   limits),
-              new HeapBudget(1L << 30).account(HeapShare.WATCHES));
+              new HeapBudget(1L << 30));
         });
   }
 

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.heap.HeapBudget;
-import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
@@ -96,7 +95,7 @@ class IdleWatchesTest {
             node.clock(),
             _ -> (change, out) -> out.write(change.key()),
             new WatchContext.Limits(256, 10_000)),
-        new HeapBudget(1L << 30).account(HeapShare.WATCHES));
+        new HeapBudget(1L << 30));
   }
 
   private void watch(Watches watches) {

@@ -1,10 +1,11 @@
 package dev.kvorum.kvnode.http.common;
 
+import dev.kvorum.kvnode.fair.FairPool;
+import dev.kvorum.kvnode.fair.PoolSize;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.route.MemoryQueue;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -15,6 +16,7 @@ import java.util.concurrent.Semaphore;
 public final class RequestMemory {
   private static final int ADMIN_OVERDRAFT_BYTES = 2 << 20;
 
+  private final HeapBudget heap;
   private final HeapAccount account;
   private final Semaphore overdraft;
 
@@ -24,6 +26,7 @@ public final class RequestMemory {
   }
 
   private RequestMemory(HeapBudget heap, Semaphore overdraft) {
+    this.heap = heap;
     account = heap.account(HeapShare.REQUESTS);
     this.overdraft = overdraft;
   }
@@ -34,12 +37,23 @@ public final class RequestMemory {
   }
 
   /**
+   * @param name of the pool, as in {@link HeapBudget#ledger}
    * @param bytesMax of the values in this stage together
    * @param copies how often the heap holds each of them
    */
+  public ValueMemory stage(String name, long bytesMax, int copies) {
+    var size =
+        new PoolSize(account, bytesMax * copies, bytesMax / PoolSize.RESERVE_PART, overdraft);
+    return new ValueMemory(pool(name, size), copies);
+  }
+
+  /** A stage of admin requests. */
   public ValueMemory stage(long bytesMax, int copies) {
-    return new ValueMemory(
-        new MemoryQueue(account, bytesMax * copies, overdraft, Clock.SYSTEM), copies);
+    return stage("admin-bytes", bytesMax, copies);
+  }
+
+  public FairPool pool(String name, PoolSize size) {
+    return new FairPool(heap.ledger(name), size, Clock.SYSTEM);
   }
 
   public HeapAccount account() {

@@ -1,11 +1,13 @@
 package dev.kvorum.kvnode.http.common;
 
-import dev.kvorum.kvnode.shard.route.MemoryQueue;
+import dev.kvorum.kvnode.fair.FairPool;
+import dev.kvorum.kvnode.fair.Requester;
 import java.time.Duration;
 
 /**
  * Limits the memory of large values, in one stage of requests. Small values never wait: they count
- * as part of their connection. Any thread.
+ * as part of their connection. For the threads of a request: it counts for the current {@link
+ * Requester}.
  */
 public final class ValueMemory {
 
@@ -15,45 +17,45 @@ public final class ValueMemory {
    * How long a request waits for memory. A client that is refused at once resends the whole body at
    * once, and discarding it takes time from other requests.
    */
-  private static final Duration WAIT_MAX = Duration.ofSeconds(2);
+  public static final Duration WAIT_MAX = Duration.ofSeconds(2);
 
-  private final MemoryQueue queue;
+  private final FairPool pool;
   private final long copies;
 
-  ValueMemory(MemoryQueue queue, int copies) {
-    this.queue = queue;
+  ValueMemory(FairPool pool, int copies) {
+    this.pool = pool;
     this.copies = copies;
   }
 
-  /** Whether there is room now; another request may still take it first. */
-  public boolean hasRoom(int bytes) {
-    boolean hasRoom = tryReserve(bytes);
-    if (hasRoom) {
-      release(bytes);
-    }
-    return hasRoom;
+  /** For a value that is in the heap already, as {@link FairPool#claim}. */
+  public boolean claim(int bytes) {
+    return bytes <= SMALL_BYTES_MAX || pool.claim(Requester.current(), counted(bytes), WAIT_MAX);
   }
 
   /** Reserves memory if there is room now; the caller then gives it back. */
   public boolean tryReserve(int bytes) {
-    return bytes <= SMALL_BYTES_MAX || queue.tryReserve(counted(bytes));
+    return bytes <= SMALL_BYTES_MAX || pool.tryReserve(Requester.current(), counted(bytes));
   }
 
-  /**
-   * As {@link #tryReserve}, but waits a little, first come, first served. The caller must hold none
-   * yet.
-   */
+  /** As {@link #tryReserve}, but waits a little in line. The caller must hold none yet. */
   public boolean reserve(int bytes, long deadlineNanos) {
     if (bytes <= SMALL_BYTES_MAX) {
       return true;
     }
     long now = System.nanoTime();
-    return reserveUntil(bytes, now + Math.min(WAIT_MAX.toNanos(), deadlineNanos - now));
+    return pool.reserve(
+        Requester.current(),
+        counted(bytes),
+        now + Math.min(WAIT_MAX.toNanos(), deadlineNanos - now));
   }
 
-  /** As {@link #reserve}, for a large amount and however long that takes. */
-  public boolean reserveUntil(int bytes, long deadlineNanos) {
-    return queue.reserve(counted(bytes), deadlineNanos);
+  /** Counts a value that has turned out larger or smaller, and can't be refused. */
+  public void resize(int reservedBytes, int bytes) {
+    if (counted(bytes) > counted(reservedBytes)) {
+      pool.add(Requester.current(), counted(bytes) - counted(reservedBytes));
+    } else {
+      releaseExcess(bytes, reservedBytes);
+    }
   }
 
   public void release(int bytes) {
@@ -63,7 +65,7 @@ public final class ValueMemory {
   /** Gives back the excess of a value that turned out to be smaller. */
   public void releaseExcess(int kept, int bytes) {
     if (bytes > SMALL_BYTES_MAX) {
-      queue.release(counted(bytes) - counted(kept));
+      pool.release(Requester.current(), counted(bytes) - counted(kept));
     }
   }
 

@@ -1,8 +1,10 @@
 package dev.kvorum.kvnode.http.connection;
 
 import io.helidon.webserver.CloseConnectionException;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Times how long a connection's thread waits for its client to send or to take bytes. The watcher
@@ -18,11 +20,14 @@ final class ClientStallTimer {
   /** After so many bytes the limit starts anew; small compared to the memory for large values. */
   static final int ENOUGH_BYTES = 256 << 10;
 
+  /** A client is slow if it keeps its request waiting so long for {@link #ENOUGH_BYTES}. */
+  private static final long SLOW_NANOS = Duration.ofMillis(500).toNanos();
+
   private static final long NONE = -1;
   private static final long GIVEN_UP = -2;
 
   private final LongSupplier clock;
-  private final WaitLimits waitLimits;
+  private final Supplier<WaitLimits> waitLimits;
 
   /** When the current wait expires, or one of the above. */
   private final AtomicLong deadline = new AtomicLong(NONE);
@@ -34,6 +39,10 @@ final class ClientStallTimer {
   private long left;
 
   private long passedBytes;
+  private long waitedNanos;
+
+  /** The start of the current wait, less {@link #waitedNanos}; written before {@link #deadline}. */
+  private long waitingSinceNanos;
 
   /**
    * How long a wait may last, above zero, in the clock's unit.
@@ -46,7 +55,7 @@ final class ClientStallTimer {
   /**
    * @param clock never negative; in any unit
    */
-  ClientStallTimer(LongSupplier clock, WaitLimits waitLimits) {
+  ClientStallTimer(LongSupplier clock, Supplier<WaitLimits> waitLimits) {
     this.clock = clock;
     this.waitLimits = waitLimits;
     reset();
@@ -54,18 +63,20 @@ final class ClientStallTimer {
 
   /** A new request begins: its waits get the full limit. */
   void reset() {
-    left = waitLimits.stalled();
+    left = waitLimits.get().stalled();
     passedBytes = 0;
+    waitedNanos = 0;
   }
 
   /** The connection is idle until the client sends something. */
   void beginIdle() {
     idle = true;
-    deadline.set(clock.getAsLong() + waitLimits.idle());
+    deadline.set(clock.getAsLong() + waitLimits.get().idle());
   }
 
   void begin() {
     idle = false;
+    waitingSinceNanos = System.nanoTime() - waitedNanos;
     deadline.set(clock.getAsLong() + left);
   }
 
@@ -82,6 +93,7 @@ final class ClientStallTimer {
       reset();
     } else {
       left = until - clock.getAsLong();
+      waitedNanos = System.nanoTime() - waitingSinceNanos;
     }
   }
 
@@ -89,6 +101,15 @@ final class ClientStallTimer {
   boolean giveUp() {
     long until = deadline.get();
     return until >= 0 && clock.getAsLong() >= until && deadline.compareAndSet(until, GIVEN_UP);
+  }
+
+  /** As {@link #giveUp}, for a request that waits for a slow client. */
+  boolean giveUpIfSlow() {
+    long until = deadline.get();
+    return until >= 0
+        && !idle
+        && System.nanoTime() - waitingSinceNanos >= SLOW_NANOS
+        && deadline.compareAndSet(until, GIVEN_UP);
   }
 
   /** Whether the wait that expired was for a new request. */

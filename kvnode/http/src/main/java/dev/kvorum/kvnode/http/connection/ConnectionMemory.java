@@ -1,12 +1,23 @@
 package dev.kvorum.kvnode.http.connection;
 
+import dev.kvorum.kvnode.access.Tenant;
+import dev.kvorum.kvnode.fair.FairPool;
+import dev.kvorum.kvnode.fair.PoolSize;
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.heap.HeapAccount;
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.heap.HeapShare;
+import dev.kvorum.kvnode.heap.TenantLedger;
+import dev.kvorum.kvnode.shard.replica.Clock;
+import java.time.Duration;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reserves the heap of one port's connections. When the share is used up, a few spare places each
- * serve one request and close: so idle connections keep neither a deletion nor a probe out. Any
- * thread.
+ * serve one request and close: so idle connections keep neither a deletion nor a probe out. Tenants
+ * with few connections may stay in half of those places. Any thread.
  */
 public final class ConnectionMemory {
   /** Helidon's buffer of 8 KiB, the thread's stack, and a small request. */
@@ -39,14 +50,20 @@ public final class ConnectionMemory {
   private final int spareMax;
   private final Semaphore lasting;
   private final Semaphore spare;
+  private final TenantLedger held;
 
-  public ConnectionMemory(HeapAccount account, int bytesEach, int connectionsMax) {
-    this.account = account;
+  /** A lasting place is taken before its tenant is known, so this pool gives out only a reserve. */
+  private final FairPool ofTenants;
+
+  public ConnectionMemory(HeapBudget heap, int bytesEach, int connectionsMax) {
+    account = heap.account(HeapShare.CONNECTIONS);
     this.bytesEach = bytesEach;
     spareMax = SPARE_BYTES / bytesEach;
     lastingMax = Math.clamp(account.limitBytes() / bytesEach - spareMax, 1, connectionsMax);
     lasting = new Semaphore(lastingMax);
-    spare = new Semaphore(spareMax);
+    spare = new Semaphore(spareMax, true);
+    held = heap.ledger("connections");
+    ofTenants = new FairPool(held, PoolSize.ofPlaces(0, spareMax / 2), Clock.SYSTEM);
   }
 
   /** Further ones wait in the kernel's backlog, where they take no heap. */
@@ -54,7 +71,14 @@ public final class ConnectionMemory {
     return lastingMax + spareMax;
   }
 
-  Place take() {
+  boolean hasSparePlace() {
+    return spare.availablePermits() > 0;
+  }
+
+  /**
+   * @param waitMax for a spare place, where other shares or ports have taken the memory
+   */
+  Place take(Duration waitMax) {
     if (lasting.tryAcquire()) {
       if (account.tryReserve(bytesEach)) {
         return new Place(Kind.LASTING);
@@ -62,13 +86,23 @@ public final class ConnectionMemory {
       lasting.release();
     }
     account.add(bytesEach);
-    return new Place(spare.tryAcquire() ? Kind.SPARE : Kind.REFUSED);
+    return new Place(awaitSpare(waitMax) ? Kind.SPARE : Kind.REFUSED);
+  }
+
+  private boolean awaitSpare(Duration waitMax) {
+    try {
+      return spare.tryAcquire(waitMax.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   /** The memory of one connection; for its thread. */
   final class Place {
     private final Kind kind;
     private long headBytes;
+    private volatile @Nullable Requester owner;
 
     private Place(Kind kind) {
       this.kind = kind;
@@ -78,11 +112,30 @@ public final class ConnectionMemory {
       return kind;
     }
 
-    /** Watches stay for long, so they leave the last places to other requests. */
-    boolean hasRoomForWatch() {
-      return kind == Kind.LASTING
-          && lasting.availablePermits() >= lastingMax / 16
-          && account.freeBytes() >= account.guaranteedBytes() / 4;
+    /** Counts the connection for the tenant of its first request. */
+    void assign(Requester requester) {
+      if (owner != null) {
+        return;
+      }
+      if (kind == Kind.LASTING) {
+        held.add(requester.tenant(), 1);
+        owner = requester;
+      } else if (ofTenants.tryReserve(requester, 1)) {
+        owner = requester;
+      }
+    }
+
+    /** Whether it may serve further requests. Any thread. */
+    boolean isLasting() {
+      return kind == Kind.LASTING || owner != null;
+    }
+
+    /** Watches stay for long, so they leave the last places to other requests and tenants. */
+    boolean hasRoomForWatch(Tenant tenant) {
+      boolean hasPlenty =
+          lasting.availablePermits() >= lastingMax / 16
+              && account.freeBytes() >= account.guaranteedBytes() / 4;
+      return isLasting() && (hasPlenty || held.isOutweighed(tenant));
     }
 
     /** Whether there is room for a request line and headers of this size. */
@@ -101,6 +154,12 @@ public final class ConnectionMemory {
     }
 
     void release() {
+      Requester counted = owner;
+      if (counted != null && kind == Kind.LASTING) {
+        held.add(counted.tenant(), -1);
+      } else if (counted != null) {
+        ofTenants.release(counted, 1);
+      }
       account.release(bytesEach + headBytes);
       switch (kind) {
         case LASTING -> lasting.release();

@@ -24,6 +24,9 @@ public final class Connections implements ServerConnectionSelector {
   private static final ClientStallTimer.WaitLimits SPARE_LIMITS =
       new ClientStallTimer.WaitLimits(2, STALL_CHECKS_MAX);
 
+  /** The time between two calls of {@link #freeSparePlaces}. */
+  public static final Duration SPARE_CHECK_INTERVAL = Duration.ofMillis(250);
+
   private final ConnectionMemory memory;
   private final ServerConnectionSelector http1 = http1();
   private final HttpLimits.Timeouts timeouts;
@@ -32,6 +35,8 @@ public final class Connections implements ServerConnectionSelector {
   private final Set<TrackedConnection> open = ConcurrentHashMap.newKeySet();
   private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicInteger watches = new AtomicInteger();
+  private final AtomicInteger slowCutOff = new AtomicInteger();
+  private final AtomicInteger resting = new AtomicInteger();
   private volatile boolean draining;
   private volatile boolean closed;
 
@@ -59,11 +64,10 @@ public final class Connections implements ServerConnectionSelector {
 
   @Override
   public ServerConnection connection(ConnectionContext context) {
-    ConnectionMemory.Place place = memory.take();
+    ConnectionMemory.Place place = memory.take(timeouts.stalledClient());
     var wait =
         new ClientStallTimer(
-            () -> stallChecks,
-            place.kind() == ConnectionMemory.Kind.LASTING ? waitLimits : SPARE_LIMITS);
+            () -> stallChecks, () -> place.isLasting() ? waitLimits : SPARE_LIMITS);
     ClientSocket socket = sockets.apply(context.serverSocket());
     var watched = TrackedContext.of(context, socket, wait, place);
     return new TrackedConnection(
@@ -93,7 +97,20 @@ public final class Connections implements ServerConnectionSelector {
    */
   public long closeStalled() {
     stallChecks = stallChecks + 1;
-    return open.stream().filter(TrackedConnection::closeIfStalled).count();
+    return open.stream().filter(TrackedConnection::closeIfStalled).count()
+        + slowCutOff.getAndSet(0);
+  }
+
+  /**
+   * Cuts off the slow clients in spare places while none is free. A connection that waits for one
+   * can't do that itself: it may not even be accepted yet.
+   */
+  public void freeSparePlaces() {
+    if (!memory.hasSparePlace()) {
+      open.stream()
+          .filter(connection -> !connection.isLasting() && !connection.idle())
+          .forEach(TrackedConnection::cutOffIfSlow);
+    }
   }
 
   /** Interrupts the requests in flight. */
@@ -120,6 +137,14 @@ public final class Connections implements ServerConnectionSelector {
 
   void watchEnded() {
     watches.decrementAndGet();
+  }
+
+  AtomicInteger resting() {
+    return resting;
+  }
+
+  void slowClientCutOff() {
+    slowCutOff.incrementAndGet();
   }
 
   public int open() {

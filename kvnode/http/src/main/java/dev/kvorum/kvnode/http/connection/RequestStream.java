@@ -75,6 +75,10 @@ final class RequestStream {
     return http10;
   }
 
+  boolean hasBytesAhead() {
+    return ahead.length > 0;
+  }
+
   /** Helidon has read the headers of a request. */
   void headersEnd(BodyFraming bodyFraming) {
     int given = reader.available();

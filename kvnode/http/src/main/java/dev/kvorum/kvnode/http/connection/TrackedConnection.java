@@ -1,11 +1,16 @@
 package dev.kvorum.kvnode.http.connection;
 
+import dev.kvorum.kvnode.access.Tenant;
+import dev.kvorum.kvnode.fair.Places;
+import dev.kvorum.kvnode.fair.Requester;
+import dev.kvorum.kvnode.http.common.AnswerMemory;
 import dev.kvorum.kvnode.http.common.HeapProblems;
 import dev.kvorum.kvnode.watch.ChangeStream;
 import io.helidon.common.concurrency.limits.Limit;
 import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.spi.ServerConnection;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Here one atomic state decides: a request that has begun is answered, and a closed connection
  * begins none.
  */
-public final class TrackedConnection implements ServerConnection {
+public final class TrackedConnection implements ServerConnection, Requester.Client {
 
   private enum State {
     /** No request is in flight: the connection may be closed at any moment. */
@@ -37,16 +42,27 @@ public final class TrackedConnection implements ServerConnection {
 
   private static final ScopedValue<TrackedConnection> CURRENT = ScopedValue.newInstance();
 
+  /** No keyspace has a longer name, but a path may. */
+  private static final int KEYSPACE_CHARS_MAX = 64;
+
   private final Connections owner;
   private final ServerConnection http;
   private final RequestStream requests;
   private final ClientStallTimer wait;
   private final ClientSocket socket;
   private final ClientSession session;
+  private final PipelinePace pace;
   private final ConnectionMemory.Place place;
   private final AtomicReference<State> state = new AtomicReference<>(State.IDLE);
 
-  /** That of the current request; for the connection's thread. */
+  private final Requester withoutTenant = new Requester(Requester.NODE.tenant(), this);
+  private volatile boolean isCutOff;
+
+  // Those of the current request; for the connection's thread.
+  private Requester requester = withoutTenant;
+  private @Nullable RequestPlaces requestPlaces;
+  private @Nullable AnswerMemory answerMemory;
+  private Places.@Nullable Taken requestPlace;
   private @Nullable ChangeStream watch;
 
   /**
@@ -64,6 +80,7 @@ public final class TrackedConnection implements ServerConnection {
     this.socket = socket;
     session = new ClientSession(socket::certificates);
     this.owner = owner;
+    pace = new PipelinePace(owner.resting());
     this.http = http;
     this.requests = requests;
     this.wait = wait;
@@ -84,7 +101,8 @@ public final class TrackedConnection implements ServerConnection {
         socket.refuse(HeapProblems.CONNECTIONS);
         return;
       }
-      ScopedValue.where(CURRENT, this)
+      Requester.binding(() -> requester)
+          .where(CURRENT, this)
           .call(
               () -> {
                 http.handle(limit);
@@ -111,8 +129,47 @@ public final class TrackedConnection implements ServerConnection {
     owner.requestBegan();
   }
 
+  /** Names the limits of the request that has begun. */
+  public void admitTo(RequestPlaces places, AnswerMemory memory) {
+    answerMemory = memory;
+    requestPlaces = places;
+    requester = withoutTenant;
+  }
+
+  /**
+   * Gives the request its place, or throws the problem {@code busy}. It comes before all other
+   * reservations, which then count for this tenant.
+   */
+  public void admit(String user, String keyspace) {
+    requester =
+        new Requester(
+            new Tenant(user, keyspace.length() > KEYSPACE_CHARS_MAX ? "" : keyspace), this);
+    place.assign(requester);
+    admit();
+  }
+
+  /** As {@link #admit(String, String)}, for a request that is for no keyspace. */
+  public void admit() {
+    requestPlace = Objects.requireNonNull(requestPlaces).take();
+  }
+
+  private void releaseRequestPlace() {
+    if (requestPlace != null) {
+      requestPlace.release();
+      requestPlace = null;
+    }
+  }
+
+  public AnswerMemory answerMemory() {
+    return Objects.requireNonNull(answerMemory);
+  }
+
+  boolean isLasting() {
+    return place.isLasting();
+  }
+
   public boolean hasRoomForWatch() {
-    return place.hasRoomForWatch();
+    return place.hasRoomForWatch(requester.tenant());
   }
 
   /**
@@ -122,6 +179,7 @@ public final class TrackedConnection implements ServerConnection {
   public void beginWatch(ChangeStream stream) {
     watch = stream;
     owner.watchBegan();
+    releaseRequestPlace();
   }
 
   /** Whether no request has begun since the last response: an error is then in the request line. */
@@ -131,9 +189,14 @@ public final class TrackedConnection implements ServerConnection {
 
   /** Whether the current response is to carry {@code Connection: close}. */
   public boolean closesNext() {
-    return owner.draining()
-        || place.kind() == ConnectionMemory.Kind.SPARE
-        || state.get() == State.LAST;
+    return owner.draining() || !isLasting() || state.get() == State.LAST;
+  }
+
+  /** Comes after a response. */
+  public void restIfPipelined() {
+    if (requests.hasBytesAhead()) {
+      pace.beforeNext();
+    }
   }
 
   /** Whether the current request is HTTP/1.0. */
@@ -173,6 +236,16 @@ public final class TrackedConnection implements ServerConnection {
     return stalled;
   }
 
+  @Override
+  public boolean cutOffIfSlow() {
+    if (wait.giveUpIfSlow()) {
+      isCutOff = true;
+      owner.slowClientCutOff();
+      http.close(true);
+    }
+    return isCutOff;
+  }
+
   /** Helidon calls this when it stops. */
   @Override
   public void close(boolean interrupt) {
@@ -195,6 +268,7 @@ public final class TrackedConnection implements ServerConnection {
   }
 
   private void endRequest() {
+    releaseRequestPlace();
     owner.requestEnded();
     if (watch != null) {
       watch.close();

@@ -3,13 +3,11 @@ package dev.kvorum.kvnode.http.kv;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.BodyReader;
 import dev.kvorum.kvnode.http.common.CacheControl;
-import dev.kvorum.kvnode.http.common.HeapProblems;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
-import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
@@ -39,9 +37,6 @@ import java.util.Optional;
  */
 final class AtomicBatches {
 
-  /** The size of the answer to a line, without a value. */
-  private static final int ANSWER_BYTES = 300;
-
   private final KeyValueStore store;
   private final HttpLimits limits;
   private final SlowRequests slowRequests;
@@ -49,8 +44,7 @@ final class AtomicBatches {
   /** For bodies, until they have their outcome. */
   private final ValueMemory bodies;
 
-  /** For answers. Reserved before the write: afterwards it is too late to refuse it. */
-  private final ValueMemory answers;
+  private final AtomicAnswers answers;
 
   AtomicBatches(
       KeyValueStore store, HttpLimits limits, RequestMemory memory, SlowRequests slowRequests) {
@@ -58,8 +52,8 @@ final class AtomicBatches {
     this.limits = limits;
     this.slowRequests = slowRequests;
     // The body, its lines, the command and the message.
-    bodies = memory.stage(limits.requests().largeBytesMax(), 4);
-    answers = memory.stage(limits.requests().largeBytesMax(), 1);
+    bodies = memory.stage("body-bytes", limits.requests().largeBytesMax(), 4);
+    answers = new AtomicAnswers(store, limits, memory);
   }
 
   HttpResponse answer(
@@ -94,22 +88,38 @@ final class AtomicBatches {
       BatchBody body,
       LineFormat format,
       long deadlineNanos) {
-    int bytes = answerBytes(transaction);
-    if (!answers.reserve(bytes, deadlineNanos)) {
-      return Problems.answer(HeapProblems.REQUESTS);
-    }
-    Outcome outcome;
+    AtomicAnswers.Reservation memory = answers.new Reservation();
+    boolean isStreamed = false;
     try {
-      outcome = store.write(keyspace, transaction, deadlineNanos);
+      Optional<HttpResponse> refusal = memory.reserve(keyspace, transaction, deadlineNanos);
+      if (refusal.isPresent()) {
+        return refusal.get();
+      }
+      Outcome outcome = commit(keyspace, transaction, deadlineNanos);
+      RequestUsage.current().transactionEnded(transaction, outcome);
+      if (!(outcome instanceof Outcome.OfTransaction judged)) {
+        return notJudged(outcome, transaction, body);
+      }
+      isStreamed = memory.tryKeep(judged);
+      return isStreamed
+          ? lines(transaction.operations(), judged, format, memory::close)
+          : OutcomeResponses.of(new Outcome.Unknown());
+    } finally {
+      if (!isStreamed) {
+        memory.close();
+      }
+    }
+  }
+
+  private Outcome commit(String keyspace, Transaction transaction, long deadlineNanos) {
+    try {
+      return store.write(keyspace, transaction, deadlineNanos);
     } catch (RuntimeException | Error e) {
-      answers.release(bytes);
       throw new UnknownOutcomeException(e);
     }
-    RequestUsage.current().transactionEnded(transaction, outcome);
-    if (outcome instanceof Outcome.OfTransaction judged) {
-      return lines(transaction.operations(), judged, format, () -> answers.release(bytes));
-    }
-    answers.release(bytes);
+  }
+
+  private static HttpResponse notJudged(Outcome outcome, Transaction transaction, BatchBody body) {
     if (outcome instanceof Outcome.FeatureNotEnabled
         && !transaction.isInOnePartition()
         && transaction.operations().stream().noneMatch(Transaction.Op::checksDeadline)) {
@@ -121,12 +131,6 @@ final class AtomicBatches {
               + " share a partition, such as {u7}/name and {u7}/mail.");
     }
     return OutcomeResponses.of(outcome);
-  }
-
-  /** The shard refuses transactions whose keys have larger values together. */
-  private static int answerBytes(Transaction transaction) {
-    return transaction.operations().size() * ANSWER_BYTES
-        + (transaction.hasReads() ? HttpLimits.ATOMIC_BATCH_BYTES_MAX : 0);
   }
 
   private static HttpResponse lines(

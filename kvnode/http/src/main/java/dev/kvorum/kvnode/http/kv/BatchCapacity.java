@@ -1,5 +1,8 @@
 package dev.kvorum.kvnode.http.kv;
 
+import dev.kvorum.kvnode.fair.FairPool;
+import dev.kvorum.kvnode.fair.PoolSize;
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.http.common.HeapProblems;
 import dev.kvorum.kvnode.http.common.HttpLimits;
@@ -7,8 +10,6 @@ import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.ValueMemory;
-import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.route.MemoryQueue;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -17,7 +18,7 @@ import java.util.function.Supplier;
 /**
  * Limits the work that all batches of a port have in flight together, so that other clients keep
  * their share of the node. A line that finds no room is carried out when its answer is due: then
- * its batch takes no more than a client that sends single requests. Any thread.
+ * its batch takes no more than a client that sends single requests. For the threads of a request.
  */
 final class BatchCapacity {
 
@@ -27,10 +28,10 @@ final class BatchCapacity {
   private static final int LINE_BYTES = 4 << 10;
 
   private final HeapAccount account;
-  private final Semaphore lines;
+  private final FairPool lines;
 
   /** For values that are read before their answer is due. */
-  private final MemoryQueue earlyBytes;
+  private final FairPool earlyBytes;
 
   /** For the others. Early values can't keep it from them, which they themselves wait for. */
   private final ValueMemory dueValues;
@@ -41,9 +42,12 @@ final class BatchCapacity {
   BatchCapacity(HttpLimits limits, RequestMemory memory) {
     account = memory.account();
     int largeBytesMax = limits.requests().largeBytesMax();
-    lines = new Semaphore(Math.max(1, limits.requests().inFlightMax() / 2));
-    earlyBytes = new MemoryQueue(account, largeBytesMax, new Semaphore(0), Clock.SYSTEM);
-    dueValues = memory.stage(largeBytesMax, 1);
+    int linesMax = Math.max(1, limits.requests().inFlightMax() / 2);
+    lines =
+        memory.pool("batch-lines", PoolSize.ofPlaces(linesMax, linesMax / PoolSize.RESERVE_PART));
+    earlyBytes =
+        memory.pool("answer-bytes", PoolSize.ofBytes(account, largeBytesMax, new Semaphore(0)));
+    dueValues = memory.stage("answer-bytes", largeBytesMax, 1);
     valueBytesMax = limits.valueBytesMax();
   }
 
@@ -57,11 +61,12 @@ final class BatchCapacity {
    * @param answerBytes for the values of the group that the line begins
    */
   boolean tryBegin(int answerBytes) {
-    if (!lines.tryAcquire()) {
+    Requester requester = Requester.current();
+    if (!lines.tryReserve(requester, 1)) {
       return false;
     }
-    if (answerBytes > 0 && !earlyBytes.tryReserve(answerBytes)) {
-      lines.release();
+    if (answerBytes > 0 && !earlyBytes.tryReserve(requester, answerBytes)) {
+      lines.release(requester, 1);
       return false;
     }
     account.add(LINE_BYTES);
@@ -79,16 +84,16 @@ final class BatchCapacity {
       free -= reservedBytes(group, responses.get(kept++));
     }
     if (free > 0) {
-      earlyBytes.release(free);
+      earlyBytes.release(Requester.current(), free);
     }
     account.release((long) LINE_BYTES * group.lines().size());
-    lines.release(group.lines().size());
+    lines.release(Requester.current(), group.lines().size());
     return responses.subList(0, kept);
   }
 
   void written(BatchGroup group, HttpResponse response) {
     if (group.answerBytesMax() > 0) {
-      earlyBytes.release(bytes(response));
+      earlyBytes.release(Requester.current(), bytes(response));
     }
   }
 
@@ -106,7 +111,7 @@ final class BatchCapacity {
       return answer.get();
     }
     return Optional.of(answer.get())
-        .filter(response -> dueValues.tryReserve(bytes(response)))
+        .filter(response -> dueValues.claim(bytes(response)))
         .orElseGet(() -> readWithRoom(answer, deadlineNanos));
   }
 

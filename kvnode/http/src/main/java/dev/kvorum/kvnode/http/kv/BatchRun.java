@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http.kv;
 
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.ProblemType;
@@ -115,7 +116,8 @@ public final class BatchRun {
   void writeTo(OutputStream out, LineFormat format, Metrics metrics) throws IOException {
     try {
       // Closing it waits for its threads, and interrupts them if this one is interrupted.
-      try (var threads = Executors.newThreadPerTaskExecutor(THREADS)) {
+      try (var threads =
+          Executors.newThreadPerTaskExecutor(task -> THREADS.newThread(Requester.inherit(task)))) {
         var responses = new BatchResponses(out, format);
         while (due < answers.length) {
           beginLines(threads);

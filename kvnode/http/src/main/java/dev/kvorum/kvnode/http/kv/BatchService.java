@@ -77,9 +77,9 @@ final class BatchService {
     this.limits = limits;
     capacity = new BatchCapacity(limits, memory);
     int largeBytesMax = limits.requests().largeBytesMax();
-    bodies = memory.stage(largeBytesMax, 1);
+    bodies = memory.stage("body-bytes", largeBytesMax, 1);
     atomicBatches = new AtomicBatches(store, limits, memory, slowRequests);
-    lines = memory.stage(2L * largeBytesMax, 1);
+    lines = memory.stage("batch-bytes", 2L * largeBytesMax, 1);
   }
 
   HttpResponse answer(String keyspace, ServerRequest request, Caller caller) {
@@ -98,6 +98,9 @@ final class BatchService {
       return OutcomeResponses.of(refusal.get());
     }
     long readUntil = System.nanoTime() + timeout.toNanos();
+    if (!awaitRoomForLines(request, readUntil)) {
+      return Problems.answer(HeapProblems.REQUESTS);
+    }
     try (var read = BodyReader.readValue(request, HttpLimits.BATCH_BYTES_MAX, bodies, readUntil)) {
       // As for a single request, the time starts when the body has arrived.
       long deadlineNanos = System.nanoTime() + timeout.toNanos();
@@ -127,6 +130,19 @@ final class BatchService {
         throw e;
       }
     }
+  }
+
+  /** Otherwise a large body is read, and then holds its memory while it waits for more. */
+  private boolean awaitRoomForLines(ServerRequest request, long deadlineNanos) {
+    long length = request.headers().contentLength().orElse(0);
+    if (length <= limits.valueBytesMax() || length > HttpLimits.BATCH_BYTES_MAX) {
+      return true;
+    }
+    boolean hasRoom = lines.reserve((int) length, deadlineNanos);
+    if (hasRoom) {
+      lines.release((int) length);
+    }
+    return hasRoom;
   }
 
   private List<BatchLine> parse(BatchBody body, Optional<WriterRequest> writer) {

@@ -18,6 +18,7 @@ import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.TimeToLive;
 import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
 import dev.kvorum.kvnode.http.common.ValueMemory;
+import dev.kvorum.kvnode.http.connection.TrackedConnection;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -95,7 +96,8 @@ public final class KvService implements Gate.Guarded {
     this.slowRequests = slowRequests;
     writes = new ConditionalWrites(store::write);
     this.limits = limits;
-    bodies = memory.stage(limits.requests().largeBytesMax(), 3); // value, command and message
+    // The value, the command and the message.
+    bodies = memory.stage("body-bytes", limits.requests().largeBytesMax(), 3);
     scans = new ScanService(store, limits, memory);
     ranges = new RangeDeletionService(store, limits, memory);
     batches = new BatchService(store, cluster, limits, memory, slowRequests, metrics);
@@ -117,6 +119,7 @@ public final class KvService implements Gate.Guarded {
       return ofKey(keyspace, HttpResponse.NO_BODY, request, caller);
     }
     caller.requireSomeRight(keyspace);
+    TrackedConnection.current().admit(caller.name(), keyspace);
     return switch (request.prologue().method().text()) {
       case "GET", "HEAD" -> scans.answer(keyspace, request, caller);
       case "OPTIONS" -> AllowedMethods.options(KEYSPACE_METHODS);
@@ -130,6 +133,7 @@ public final class KvService implements Gate.Guarded {
   private HttpResponse ofKey(
       String keyspace, byte[] pathKey, ServerRequest request, Caller caller) {
     caller.requireSomeRight(keyspace);
+    TrackedConnection.current().admit(caller.name(), keyspace);
     return switch (request.prologue().method().text()) {
       case "GET", "HEAD" -> get(keyspace, pathKey, request, caller);
       case "PUT" -> put(keyspace, pathKey, request, caller);
@@ -148,12 +152,22 @@ public final class KvService implements Gate.Guarded {
     Consistency consistency = RequestOptions.consistency(queryParameters, store, keyspace);
     Duration timeout = RequestOptions.timeout(queryParameters, limits);
     long began = System.nanoTime();
-    Outcome.OfRead outcome = store.read(keyspace, key, consistency, began + timeout.toNanos());
+    HttpResponse response =
+        response(
+            store.read(keyspace, key, consistency, began + timeout.toNanos()),
+            preconditions,
+            request);
+    return slowRequests.check(request, keyspace, key, began, response);
+  }
+
+  /** No variable holds a refused value after it has returned. */
+  private HttpResponse response(
+      Outcome.OfRead outcome, Preconditions preconditions, ServerRequest request) {
     HttpResponse.Whole response = OutcomeResponses.ofRead(outcome, preconditions);
     if (outcome instanceof Outcome.Found found && tellsDeadline(request)) {
       response = KeyDeadline.addTo(response, found);
     }
-    return slowRequests.check(request, keyspace, key, began, response);
+    return TrackedConnection.current().answerMemory().keepOrRefuse(response);
   }
 
   /** A client that gets a deadline relies on all nodes to take {@code ifDeadline}. */

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.http.kv;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.BodyReader;
 import dev.kvorum.kvnode.http.common.HeapProblems;
@@ -40,6 +41,11 @@ final class RangeDeletionService {
   /** Two pages, the commands and messages for one of them, and their threads. */
   private static final int DELETION_BYTES = 2 << 20;
 
+  /** Without that memory a deletion has short pages, which fit into the smallest node's reserve. */
+  private static final int SHORT_PAGE_ROWS_MAX = 32;
+
+  private static final int SHORT_DELETION_BYTES = 128 << 10;
+
   private static final HttpResponse.Whole UNKNOWN =
       Problems.answer(
               ProblemType.OUTCOME_UNKNOWN,
@@ -49,19 +55,12 @@ final class RangeDeletionService {
 
   private final HttpLimits limits;
   private final ValueMemory deletions;
-  private final RangeDeletion deletion;
+  private final KeyValueStore store;
 
   RangeDeletionService(KeyValueStore store, HttpLimits limits, RequestMemory memory) {
     this.limits = limits;
-    deletions = memory.stage(limits.requests().largeBytesMax(), 1);
-
-    deletion =
-        new RangeDeletion(
-            store,
-            store::scan,
-            task -> Thread.ofVirtual().name("kvorum-range-deletion").start(task),
-            Clock.SYSTEM,
-            PAGE_ROWS_MAX);
+    deletions = memory.stage("deletion-bytes", limits.requests().largeBytesMax(), 1);
+    this.store = store;
   }
 
   HttpResponse answer(String keyspace, ServerRequest request, Caller caller) {
@@ -77,15 +76,24 @@ final class RangeDeletionService {
     }
     BodyReader.discard(request, limits.valueBytesMax());
     long deadlineNanos = System.nanoTime() + parameters.timeout().toNanos();
-    if (!deletions.reserve(DELETION_BYTES, deadlineNanos)) {
+    boolean hasRoom = deletions.tryReserve(DELETION_BYTES);
+    if (!hasRoom && !deletions.reserve(SHORT_DELETION_BYTES, deadlineNanos)) {
       return Problems.answer(HeapProblems.REQUESTS);
     }
     try {
+      var deletion =
+          new RangeDeletion(
+              store,
+              store::scan,
+              task ->
+                  Thread.ofVirtual().name("kvorum-range-deletion").start(Requester.inherit(task)),
+              Clock.SYSTEM,
+              hasRoom ? PAGE_ROWS_MAX : SHORT_PAGE_ROWS_MAX);
       return response(keyspace, deletion.run(keyspace, parameters.rest(), deadlineNanos));
     } catch (RuntimeException | Error e) {
       throw new UnknownOutcomeException(e);
     } finally {
-      deletions.release(DELETION_BYTES);
+      deletions.release(hasRoom ? DELETION_BYTES : SHORT_DELETION_BYTES);
     }
   }
 

@@ -71,7 +71,7 @@ final class ScanService {
     this.store = store;
     this.limits = limits;
 
-    pages = memory.stage(limits.requests().largeBytesMax(), 1);
+    pages = memory.stage("answer-bytes", limits.requests().largeBytesMax(), 1);
   }
 
   HttpResponse answer(String keyspace, ServerRequest request, Caller caller) {
@@ -90,7 +90,7 @@ final class ScanService {
       if (first instanceof ScanResult.Refused refused) {
         return OutcomeResponses.of(refused.why());
       }
-      if (!pages.hasRoom(heapBytes((ScanResult.Page) first))) {
+      if (pagedScan.due.isEmpty()) {
         return Problems.answer(HeapProblems.REQUESTS);
       }
       // The body of an answer to HEAD is never written, so it would not close the scan.
@@ -133,7 +133,7 @@ final class ScanService {
     private long valueBytes;
     private long written;
 
-    /** The page that has been read and not yet written. */
+    /** The page that has been read and not yet written. Its memory is reserved. */
     private Optional<ScanResult.Page> due = Optional.empty();
 
     PagedScan(String keyspace, ScanParameters parameters, long deadlineNanos) {
@@ -145,7 +145,7 @@ final class ScanService {
       pageRowsMax = parameters.isCount() ? COUNTED_ROWS_MAX : PAGE_ROWS_MAX;
     }
 
-    /** Reads the next page. */
+    /** Reads the next page, which is due if there is memory for it. */
     ScanResult read() {
       var request =
           new ScanRequest(
@@ -159,7 +159,10 @@ final class ScanService {
           snapshot.isPresent()
               ? snapshot.get().scan(request, deadlineNanos)
               : store.scan(keyspace, request, deadlineNanos);
-      due = result instanceof ScanResult.Page page ? Optional.of(page) : Optional.empty();
+      due =
+          result instanceof ScanResult.Page page && pages.claim(heapBytes(page))
+              ? Optional.of(page)
+              : Optional.empty();
       return result;
     }
 
@@ -167,7 +170,7 @@ final class ScanService {
       var lines = new ScanLines(format, parameters.projection(), out);
       lines.begin();
       Optional<KeyRange> more = Optional.of(rest);
-      while (due.isPresent() && pages.tryReserve(heapBytes(due.get()))) {
+      while (due.isPresent()) {
         more = writeDue(lines, out);
         if (more.isPresent() && !isEnough()) {
           rest = more.get();
@@ -213,6 +216,8 @@ final class ScanService {
 
     @Override
     public void close() {
+      due.ifPresent(page -> pages.release(heapBytes(page)));
+      due = Optional.empty();
       snapshot.ifPresent(Snapshot::close);
     }
 

@@ -50,7 +50,7 @@ import java.util.function.BooleanSupplier;
  * }</pre>
  */
 public final class WatchService implements Gate.Guarded {
-  static final String ROOT = "/watch/";
+  public static final String ROOT = "/watch/";
 
   private static final Set<String> PARAMETERS = Set.of("prefix", "prefix64", "from", "changes");
   private static final HeaderName LAST_EVENT_ID = HeaderNames.create("Last-Event-ID");
@@ -71,7 +71,7 @@ public final class WatchService implements Gate.Guarded {
         new Watches(
             new WatchContext(
                 store, threads, Clock.SYSTEM, EventWriter::format, WatchContext.Limits.of(account)),
-            account);
+            heap);
     this.draining = draining;
     this.metrics = metrics;
   }
@@ -110,6 +110,7 @@ public final class WatchService implements Gate.Guarded {
           Problems.answer(ProblemType.NOT_READY, "This node stops: ask another one."), request);
     }
     TrackedConnection connection = TrackedConnection.current();
+    connection.admit(caller.name(), keyspace);
     if (!connection.hasRoomForWatch()) {
       return noRoom(HeapProblems.CONNECTIONS, request);
     }

@@ -182,7 +182,7 @@ class StalledClientsTest {
   @Test
   void nobodyIsGivenUpBetweenTwoWaits() {
     var now = new AtomicLong();
-    var wait = new ClientStallTimer(now::get, LIMITS);
+    var wait = new ClientStallTimer(now::get, () -> LIMITS);
     for (int piece = 0; piece < 5; piece++) {
       wait.begin();
       now.addAndGet(7);
@@ -202,7 +202,7 @@ class StalledClientsTest {
   @Test
   void byteByByteIsTooSlowWithinOneRequest() {
     var now = new AtomicLong();
-    var wait = new ClientStallTimer(now::get, LIMITS);
+    var wait = new ClientStallTimer(now::get, () -> LIMITS);
     for (int request = 0; request < 5; request++) {
       wait.reset();
       for (int sent = 0; sent < 7; sent++) {
@@ -220,7 +220,7 @@ class StalledClientsTest {
   @Test
   void aLongIdleClientMaySendARequestInPieces() {
     var now = new AtomicLong();
-    var wait = new ClientStallTimer(now::get, LIMITS);
+    var wait = new ClientStallTimer(now::get, () -> LIMITS);
     for (int request = 0; request < 5; request++) {
       wait.beginIdle();
       now.addAndGet(99);

@@ -1,0 +1,33 @@
+package dev.kvorum.kvnode.http.common;
+
+/** The memory of one response, until it is closed. For the thread of its request. */
+public final class AnswerMemory implements AutoCloseable {
+
+  private final ValueMemory stage;
+  private int reservedBytes;
+
+  public AnswerMemory(ValueMemory stage) {
+    this.stage = stage;
+  }
+
+  /**
+   * Returns the response if there is memory for it, and otherwise a refusal. A service calls it as
+   * soon as it has a large value, before it may wait for anything.
+   */
+  public HttpResponse keepOrRefuse(HttpResponse response) {
+    int bytes = response.bytes();
+    if (bytes > reservedBytes) {
+      if (!stage.claim(bytes)) {
+        return Problems.answer(HeapProblems.REQUESTS);
+      }
+      stage.release(reservedBytes);
+      reservedBytes = bytes;
+    }
+    return response;
+  }
+
+  @Override
+  public void close() {
+    stage.release(reservedBytes);
+  }
+}

@@ -260,6 +260,9 @@ long_tests() {
     LeaderlessProcessTest,SickNodeProcessTest TlsProcessTest,LeaderlessBackupProcessTest,IncrementProcessTest
 }
 
+# Each share runs its part of these.
+divided_tests=FileDamageTest,FloodProcessTest
+
 # Each share runs these with its engine, and with RocksDB.
 engine_tests=ProcessFaultsTest,ComparisonProcessTest,DamageProcessTest
 other_engines() { printf '%s\n' memory lmdb leveldb memory lmdb; }
@@ -271,13 +274,13 @@ process_tests() {
 
 part_processes() {
   use_minio
-  process_tests -Dsurefire.excludes="$(echo "$engine_tests,FileDamageTest,$(long_tests | commas)" | sed -E 's|[A-Za-z]+|**/&.java|g')"
+  process_tests -Dsurefire.excludes="$(echo "$engine_tests,$divided_tests,$(long_tests | commas)" | sed -E 's|[A-Za-z]+|**/&.java|g')"
   expect_tests ReleasedDataTest
 }
 
 part_long_processes() {
   local tests
-  tests=$engine_tests,FileDamageTest,$(long_tests | in_shares "$@" | commas)
+  tests=$engine_tests,$divided_tests,$(long_tests | in_shares "$@" | commas)
   process_tests -Dtest="$tests" -Dprocess.engines="rocksdb,$(other_engines | in_shares "$@" | sort -u | commas)" -Dprocess.faults=10 \
     "$(share_option "$@")"
   # shellcheck disable=SC2086 # a word for each test

@@ -33,6 +33,18 @@ final class PackagedNode {
     return java("-XX:AOTCache=" + FOLDER.resolve("node.aot"), FOLDER, arguments);
   }
 
+  /** With a heap as the image makes it in a small pod. */
+  static ProcessBuilder command(int heapMebibytes, List<String> arguments) {
+    ProcessBuilder builder = command(arguments);
+    builder
+        .command()
+        .addAll(
+            builder.command().indexOf("-cp"),
+            List.of(
+                "-Xmx" + heapMebibytes + "m", "-XX:NewRatio=4", "-XX:InitialRAMPercentage=100"));
+    return builder;
+  }
+
   private static ProcessBuilder java(String cache, Path folder, List<String> arguments) {
     List<String> command = new ArrayList<>();
     command.addAll(List.of(JAVA.toString(), "@" + TARGET.resolve("jvm.options"), "-Xmx192m"));

@@ -1,0 +1,241 @@
+package dev.kvorum.kvnode.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.flood.Flood;
+import dev.kvorum.kvnode.flood.FloodKind;
+import dev.kvorum.kvnode.flood.FloodUser;
+import dev.kvorum.kvnode.flood.QuietLoad;
+import dev.kvorum.kvnode.sim.Share;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * One user floods a node, and a quiet one is still served. {@code -Dflood.cases='54 SCAN'} runs the
+ * cases whose heap and name match.
+ */
+@Tag("process")
+@Timeout(3600)
+class FloodProcessTest {
+
+  private static final int SMALLEST_HEAP = 54;
+  private static final int DEFAULT_HEAP = 467;
+  private static final Pattern CHOSEN = Pattern.compile(System.getProperty("flood.cases", ""));
+
+  /** Also fails for timeouts beside the largest requests, which overload a small machine. */
+  private static final boolean IS_STRICT = Boolean.getBoolean("flood.strict");
+
+  /** Otherwise such a flood ends after this time, which is longer than a wait for memory. */
+  private static final int OVERLOAD_SECONDS = 5;
+
+  /** These go on: an unfair order shows only as a wait that lasts as long as they do. */
+  private static final Set<FloodKind> WITH_TURNS =
+      Set.of(FloodKind.SNAPSHOT, FloodKind.WATCH, FloodKind.FEED);
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path folder;
+
+  @ParameterizedTest
+  @ValueSource(ints = {SMALLEST_HEAP, DEFAULT_HEAP})
+  void aQuietUserIsServedBesideEachFlood(int heap) throws Exception {
+
+    List<Flood.Case> cases = cases(heap);
+    Assumptions.assumeFalse(cases.isEmpty());
+    try (var cluster = cluster(3, heap)) {
+      start(cluster);
+      var noisy = new FloodUser("noisy", token(cluster, "noisy"), "default", cluster.clientPort(0));
+      String token = token(cluster, "quiet");
+      List<FloodUser> quiet =
+          List.of(
+              new FloodUser("quiet", token, "default", cluster.clientPort(0)),
+              new FloodUser("quiet", token, "other", cluster.clientPort(0)));
+      Flood.storeKeys(noisy, quiet);
+      assertEquals(
+          List.of(),
+          QuietLoad.run(quiet, QuietLoad.ROUND).stream()
+              .flatMap(result -> result.failure().stream())
+              .toList(),
+          "without a flood");
+      List<Failure> failures = new ArrayList<>();
+      for (Flood.Case each : cases) {
+        try {
+          failures.addAll(failuresBeside(each, noisy, quiet));
+        } finally {
+          assertRunning(cluster, each);
+        }
+        ProcessCluster.await(
+            "the replicas have applied the flood", () -> hasApplied(cluster, each));
+      }
+      failures.removeIf(
+          each -> !IS_STRICT && each.isTimeout() && each.flood().size() == Flood.Size.LARGEST);
+      if (!failures.isEmpty() && failures.stream().allMatch(Failure::isTimeout)) {
+        throw new OutOfTime(failures.toString());
+      }
+      assertEquals(List.of(), failures);
+    }
+  }
+
+  /** Each share has cases of all kinds. It leaves the small ones to the smallest pod. */
+  private static List<Flood.Case> cases(int heap) {
+    Share share = Share.parse(Share.CHOSEN);
+    List<Flood.Case> all = Flood.Case.all();
+    return IntStream.range(0, all.size())
+        .filter(index -> share.numbers().contains(1 + (index + heap) % share.count()))
+        .mapToObj(all::get)
+        .filter(
+            each ->
+                share.count() == 1 || heap == SMALLEST_HEAP || each.size() == Flood.Size.LARGEST)
+        .filter(each -> CHOSEN.matcher(heap + " " + each).find())
+        .toList();
+  }
+
+  private boolean hasApplied(ProcessCluster cluster, Flood.Case flood) {
+    assertRunning(cluster, flood);
+    return IntStream.range(0, cluster.size())
+        .mapToObj(cluster::status)
+        .allMatch(
+            status ->
+                !status.isMissingNode()
+                    && status.findValues("local").stream()
+                        .allMatch(replica -> replica.path("applied").equals(replica.path("last"))));
+  }
+
+  private void assertRunning(ProcessCluster cluster, Flood.Case after) {
+    for (int node = 0; node < cluster.size(); node++) {
+      assertTrue(cluster.isRunning(node), after + " has ended a node; see " + folder);
+    }
+  }
+
+  private static List<Failure> failuresBeside(
+      Flood.Case each, FloodUser noisy, List<FloodUser> quiet) throws Exception {
+    try (var flood = new Flood(noisy, each)) {
+      if (!IS_STRICT && each.size() == Flood.Size.LARGEST && !WITH_TURNS.contains(each.kind())) {
+        CompletableFuture.delayedExecutor(OVERLOAD_SECONDS, TimeUnit.SECONDS).execute(flood::close);
+      }
+      List<QuietLoad.Result> results = QuietLoad.run(quiet, QuietLoad.ROUND);
+      Map<String, Long> ends = flood.ends();
+      var slowest = Collections.max(results, Comparator.comparingLong(QuietLoad.Result::nanos));
+      List<Failure> failures =
+          results.stream()
+              .flatMap(
+                  result ->
+                      result
+                          .failure()
+                          .map(text -> new Failure(each, result.keyspace(), result.kind(), text))
+                          .stream())
+              .toList();
+      System.out.printf(
+          "%s: %s; the slowest quiet request was %s with %d ms %s%n",
+          each, ends, slowest.kind(), slowest.nanos() / 1_000_000, failures);
+      assertTrue(
+          ends.keySet().stream().allMatch(end -> end.matches("2..|404|50[34]|unread|broken")),
+          each + " is no valid request: " + ends);
+      return failures;
+    }
+  }
+
+  private record Failure(Flood.Case flood, String keyspace, FloodKind kind, String text) {
+
+    /** Whether a slow machine explains it. Not where the flood wants the same turns. */
+    boolean isTimeout() {
+      if (kind == FloodKind.SNAPSHOT && text.contains("problem:busy")) {
+        return flood.kind() != FloodKind.SNAPSHOT;
+      }
+      if (text.contains("has not listed")) {
+        return !flood.kind().operation().equals(kind.operation());
+      }
+      return !text.contains("problem:busy")
+          && Stream.of("unknown", "no-leader", "in-transaction", "timed out")
+              .anyMatch(text::contains);
+    }
+  }
+
+  @Test
+  void aUserWithManyRecordsLeavesRoomForAnotherAndGetsItsRetriesAnswered() throws Exception {
+    try (var cluster = cluster(1, SMALLEST_HEAP)) {
+      start(cluster);
+      String noisy = token(cluster, "noisy");
+      String quiet = token(cluster, "quiet");
+      int writer = 0;
+      for (int lines : List.of(512, 1)) {
+        while (write(cluster, noisy, writer, 1, lines).status() == 200) {
+          assertTrue(++writer < 5_000, "the records have no limit");
+        }
+      }
+      assertTrue(writer > 100, writer + " writers");
+      assertTrue(write(cluster, noisy, writer, 1, 1).body().contains("idempotency-table-full"));
+      assertEquals(200, write(cluster, noisy, 0, 1, 512).status(), "a retry");
+      assertEquals(200, write(cluster, noisy, 0, 2, 512).status(), "a known writer");
+      for (int i = 0; i < 100; i++) {
+        assertEquals(200, write(cluster, quiet, ++writer, 1, 8).status());
+      }
+    }
+  }
+
+  private static RawHttp.Answer write(
+      ProcessCluster cluster, String token, int writer, int sequence, int lines)
+      throws IOException {
+    try (var http = new RawHttp(cluster.clientPort(0), 90_000)) {
+      return http.send(
+          "POST",
+          "/kv/default?atomic=true&timeout=60s&writer=%021dA.%d".formatted(writer, sequence),
+          Map.of("Authorization", "Bearer " + token),
+          IntStream.range(0, lines)
+              .mapToObj("{\"key\":\"{a}%d\",\"value\":\"\"}\n"::formatted)
+              .collect(Collectors.joining()));
+    }
+  }
+
+  private ProcessCluster cluster(int nodes, int heap) throws IOException {
+    return ProcessCluster.of(
+        arguments ->
+            PackagedNode.command(
+                heap, Stream.concat(arguments.stream(), Stream.of("--access=observe")).toList()),
+        folder,
+        nodes);
+  }
+
+  private static void start(ProcessCluster cluster) throws IOException {
+    cluster.startAll();
+    cluster.awaitReady();
+    cluster.awaitNewestLevel();
+    for (String keyspace : List.of("default", "other")) {
+      String path = "/admin/keyspaces/" + keyspace;
+      cluster.admin(0, "PUT", path, "{\"history\":\"1h\",\"historyKeeps\":\"values\"}");
+      ProcessCluster.await(
+          keyspace + " has a history",
+          () -> cluster.admin(0, "GET", path).path("phase").asText().equals("active"));
+    }
+  }
+
+  private static String token(ProcessCluster cluster, String user) {
+    String grant = "{\"keyspace\":\"%s\",\"may\":[\"read\",\"write\"]}";
+    cluster.admin(
+        0,
+        "PUT",
+        "/admin/users/" + user,
+        "{\"grants\":[%s,%s]}".formatted(grant.formatted("default"), grant.formatted("other")));
+    return cluster.admin(0, "POST", "/admin/users/" + user + "/tokens").path("token").asText();
+  }
+}

@@ -17,7 +17,8 @@ import java.util.concurrent.locks.LockSupport;
  * <ol>
  *   <li>While there is room, anybody may take it.
  *   <li>Without room, the tenant that holds least goes first ({@link WaitingLine}).
- *   <li>The first in line takes back what slow clients hold, if their tenant outweighs its own.
+ *   <li>The first in line takes back what slow clients hold, if their tenant outweighs its own, and
+ *       is among the heaviest users.
  *   <li>Work under way can't be taken back. So a tenant that holds little, or is outweighed, may
  *       use a reserve. One user gets half of that.
  * </ol>
@@ -29,6 +30,9 @@ public final class FairPool {
 
   /** A pool that holds no more may always use the overdraft. */
   public static final int LITTLE_BYTES = 512 << 10;
+
+  /** No more than a connection takes anyway, so any number of them may wait for the lock. */
+  private static final int SMALL_CLAIM = 16 << 10;
 
   private final PoolSize size;
   private final Clock clock;
@@ -87,7 +91,7 @@ public final class FairPool {
   public boolean claim(Requester requester, long amount, Duration waitMax) {
     long ahead = arriving.getAndAdd(amount);
     try {
-      if (ahead > max) {
+      if (ahead > max && amount > SMALL_CLAIM) {
         return false;
       }
       synchronized (this) {
@@ -230,6 +234,7 @@ public final class FairPool {
     }
     return holders.entrySet().stream()
         .filter(entry -> held.outweighs(entry.getKey().tenant(), light))
+        .filter(entry -> !held.isUserOutweighed(entry.getKey().tenant().user()))
         .map(entry -> new Holding(entry.getKey(), entry.getValue()))
         .sorted(Comparator.comparingLong(each -> -held.ofUser(each.requester().tenant().user())))
         .toList();

@@ -45,10 +45,10 @@ final class QueueLimit {
   private void adjust(int underWay) {
     withoutQueueNanos = limit == MIN ? fastestNanos : Math.min(withoutQueueNanos, fastestNanos);
     long targetNanos = Math.max(TARGET_NANOS_MIN, SLOW_FACTOR * withoutQueueNanos);
-    if (fastestNanos > targetNanos) {
+    if (fastestNanos > targetNanos && underWay > MIN) {
       limit = Math.clamp(Math.min(limit, underWay) * targetNanos / fastestNanos, MIN, limit);
     } else {
-      limit = Math.min(NONE, fastestNanos < targetNanos / 2 ? 2 * limit : limit + 1);
+      limit = Math.min(NONE, fastestNanos < targetNanos / 2 ? 2 * limit : limit + 1 + limit / 8);
     }
   }
 }

@@ -1,12 +1,13 @@
 package dev.kvorum.kvnode.fair;
 
-import dev.kvorum.kvnode.access.Tenant;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,13 +18,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the queues of shards short while several tenants use this node. A shard serves writes in
- * the order of their arrival, and knows no users. So those beyond its {@link QueueLimit} wait here,
- * in a {@link FairPool}. Any thread.
+ * Keeps the queues of shards short while several users use this node. A shard serves writes in the
+ * order of their arrival, and knows no users. So those beyond its {@link QueueLimit} wait here, in
+ * a {@link FairPool}. Any thread.
  */
 public final class ShardQueues {
 
-  /** The node counts as shared for so long after two tenants have used it. */
+  /** The node counts as shared for so long after two users have used it. */
   private static final long SHARED_NANOS = Duration.ofSeconds(30).toNanos();
 
   /**
@@ -43,8 +44,8 @@ public final class ShardQueues {
   private final HeapBudget heap;
   private final Clock clock;
   private final Map<Long, OfShard> byShard = new ConcurrentHashMap<>();
-  private volatile @Nullable Tenant firstTenant;
-  private volatile boolean hasSecondTenant;
+  private volatile @Nullable String firstUser;
+  private volatile boolean hasSecondUser;
   private volatile boolean wasShared;
   private long periodStartNanos;
 
@@ -61,14 +62,14 @@ public final class ShardQueues {
 
   /** The current requester reads or writes. */
   public void noteRequest() {
-    Tenant tenant = Requester.current().tenant();
-    if (hasSecondTenant || tenant.equals(firstTenant) || tenant.equals(Requester.NODE.tenant())) {
+    String user = Requester.current().tenant().user();
+    if (hasSecondUser || user.equals(firstUser) || user.equals(Requester.NODE.tenant().user())) {
       return;
     }
-    if (firstTenant == null) {
-      firstTenant = tenant;
+    if (firstUser == null) {
+      firstUser = user;
     } else {
-      hasSecondTenant = true;
+      hasSecondUser = true;
     }
   }
 
@@ -79,7 +80,7 @@ public final class ShardQueues {
   public <T> Optional<T> send(
       String keyspace, Command command, long deadlineNanos, Supplier<T> write) {
     Optional<ShardDescriptor> shard =
-        hasSecondTenant || wasShared ? map.locate(keyspace, command.hash()) : Optional.empty();
+        hasSecondUser || wasShared ? map.locate(keyspace, command.hash()) : Optional.empty();
     return shard.isEmpty()
         ? Optional.of(write.get())
         : byShard.computeIfAbsent(shard.get().id(), OfShard::new).send(deadlineNanos, write);
@@ -89,9 +90,9 @@ public final class ShardQueues {
   public void tick(long nowNanos) {
     if (nowNanos - periodStartNanos >= SHARED_NANOS) {
       periodStartNanos = nowNanos;
-      wasShared = hasSecondTenant;
-      firstTenant = null;
-      hasSecondTenant = false;
+      wasShared = hasSecondUser;
+      firstUser = null;
+      hasSecondUser = false;
       byShard.keySet().removeIf(shard -> !wasShared || map.shard(shard).isEmpty());
     }
   }
@@ -146,9 +147,15 @@ public final class ShardQueues {
       long began = clock.nanos();
       underWay.incrementAndGet();
       try {
-        return write.get();
+        T outcome = write.get();
+        // A refusal is quick however long the queue is.
+        if (!((outcome instanceof List<?> ofGroup ? ofGroup.getFirst() : outcome)
+            instanceof Outcome.Refusal)) {
+          ended(began, underWay.get());
+        }
+        return outcome;
       } finally {
-        ended(began, underWay.getAndDecrement());
+        underWay.decrementAndGet();
       }
     }
 

@@ -137,6 +137,9 @@ public final class FeatureLevel {
    */
   public static final int WAITING_BY_AGE = 5;
 
+  /** A node asks a shard whether a write is a retry, and so can keep a reserve of records. */
+  public static final int RECORD_LOOKUPS = 5;
+
   /** Users' limits of requests and bytes. */
   public static final int RATE_LIMITS = 5;
 

@@ -27,7 +27,8 @@ record RaftRequestFeature(
         new TransactionCoordinator(
             node.context(), node.router(), node.platform().heap(), node.runId()),
         new TransactionRecovery(node.context(), node.router(), node.liveness()::isSilent),
-        new RecordReserve(node.map(), node.pressure(), node.platform().heap(), node.clock()),
+        new RecordReserve(
+            node.map(), node.router(), node.pressure(), node.platform().heap(), node.clock()),
         new ShardQueues(node.map(), node.local()::backlog, node.platform().heap(), node.clock()));
   }
 

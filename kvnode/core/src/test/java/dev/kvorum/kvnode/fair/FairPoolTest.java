@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.fair;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.kvorum.kvnode.access.Tenant;
 import dev.kvorum.kvnode.heap.HeapBudget;
@@ -91,6 +92,14 @@ class FairPoolTest {
     assertTrue(pool.claim(quiet, 1, Duration.ofHours(1)));
     assertFalse(pool.claim(quiet, 1, Duration.ofHours(1)));
     assertEquals(List.of(0), cutOff);
+  }
+
+  @Test
+  void aSlowClientOfALightUserIsNotCutOffForAHeavyOne() {
+    FairPool pool = pool(10, 0);
+    assertTrue(pool.tryReserve(noisy, 9));
+    assertTrue(pool.tryReserve(new Requester(new Tenant("slow", "a"), () -> fail("cut off")), 1));
+    assertFalse(pool.reserve(quiet, 1, System.nanoTime() + 30_000_000));
   }
 
   @Test

@@ -29,6 +29,11 @@ class QueueLimitTest {
     assertTrue(limit > CLIENTS, "limit " + limit);
   }
 
+  @Test
+  void aSingleSlowWriteIsNoQueue() {
+    assertEquals(QueueLimit.NONE, search.afterWrite(0, 2_000_000_000, 1));
+  }
+
   private void run(int rounds, IntUnaryOperator millisOfWrite) {
     for (int round = 0; round < rounds; round++) {
       int underWay = Math.min(limit, CLIENTS);

@@ -15,7 +15,6 @@ import io.helidon.common.socket.HelidonSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -60,7 +59,8 @@ public final class HttpServers implements AutoCloseable {
       ClusterControl cluster,
       Metrics metrics) {
     var servers =
-        new HttpServers(new PortServices(options, store, node, cluster, metrics, Map::of));
+        new HttpServers(
+            new PortServices(options, store, node, cluster, metrics, options.heap()::holdings));
     try {
       servers.open(options, metrics);
       return servers;

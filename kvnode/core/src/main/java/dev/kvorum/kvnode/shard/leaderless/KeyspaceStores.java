@@ -66,7 +66,11 @@ public record KeyspaceStores(
                 ? transactions.commit(keyspace, transaction, deadlineNanos)
                 : store.write(keyspace, sent, deadlineNanos);
     return queues
-        .send(keyspace, sent, deadlineNanos, () -> records.write(keyspace, sent, write))
+        .send(
+            keyspace,
+            sent,
+            deadlineNanos,
+            () -> records.write(keyspace, sent, deadlineNanos, write))
         .orElseGet(Outcome.Busy::new);
   }
 
@@ -90,7 +94,11 @@ public record KeyspaceStores(
     KeyValueStore store = of(keyspace);
     Supplier<List<Outcome.OfWrite>> write = () -> store.writeGroup(keyspace, group, deadlineNanos);
     return queues
-        .send(keyspace, group, deadlineNanos, () -> records.writeGroup(keyspace, group, write))
+        .send(
+            keyspace,
+            group,
+            deadlineNanos,
+            () -> records.writeGroup(keyspace, group, deadlineNanos, write))
         .orElseGet(() -> Collections.nCopies(group.writes().size(), new Outcome.Busy()));
   }
 

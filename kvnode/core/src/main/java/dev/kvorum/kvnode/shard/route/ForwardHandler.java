@@ -13,6 +13,7 @@ import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Changes;
+import dev.kvorum.kvnode.shard.route.ForwardedRequest.FindRecord;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Read;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Reads;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Scan;
@@ -82,6 +83,8 @@ public final class ForwardHandler implements RequestHandler {
       case Read read ->
           replyFromThread(
               request, reply, () -> encode(shard.read(read.key(), read.consistency(), deadline)));
+      case FindRecord find ->
+          replyFromThread(request, reply, () -> encode(shard.find(find.lookup(), deadline)));
       case Reads reads ->
           replyFromThread(
               request, reply, () -> ReplyCodec.encode(shard.readGroup(reads.group(), deadline)));
@@ -116,7 +119,8 @@ public final class ForwardHandler implements RequestHandler {
                   () ->
                       new LocalScan(local, threads, shards, scan.request().consistency(), deadline)
                           .read(scan.request(), memory));
-      return page instanceof ShardScan.Unavailable && shards.size() == 1
+      boolean lacksMemory = page instanceof ShardScan.Refused(Outcome.Busy _) && memory.isShort();
+      return lacksMemory || page instanceof ShardScan.Unavailable && shards.size() == 1
           ? notServedHere(scan)
           : ReplyCodec.encode(page);
     }
@@ -194,7 +198,7 @@ public final class ForwardHandler implements RequestHandler {
         yield ReplyCodec.encode(
             new ShardScan.Unavailable(absent.isEmpty() ? scan.shards() : absent));
       }
-      case Read _, Scan _, Changes _ -> ReplyCodec.encode(new Outcome.NoLeader());
+      case Read _, FindRecord _, Scan _, Changes _ -> ReplyCodec.encode(new Outcome.NoLeader());
       case StopCheck check ->
           ReplyCodec.encode(StopSafetyCheck.unsafe(check.shard(), "its leader has moved"));
     };

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import java.util.List;
@@ -54,4 +55,7 @@ sealed interface ForwardedRequest {
 
   /** Transfers the shard's leadership to a node. */
   record Transfer(long shard, int remainingMillis, long node) implements ForwardedRequest {}
+
+  record FindRecord(long shard, int remainingMillis, RecordLookup lookup)
+      implements ForwardedRequest {}
 }

@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.EngineReader;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
+import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
@@ -181,6 +182,18 @@ public final class LocalShard implements Shard {
           .orElseGet(() -> List.of(new Outcome.Busy()));
     } catch (EngineException e) {
       return List.of(outcomeOfFailedRead(e));
+    }
+  }
+
+  @Override
+  public ShardRead find(RecordLookup lookup, long deadlineNanos) {
+    try {
+      return catchUp(deadlineNanos)
+          .<ShardRead>map(ShardRead.Answered::new)
+          .or(() -> inEngine(() -> lookup.in(replica.machine()), deadlineNanos))
+          .orElseGet(() -> new ShardRead.Answered(new Outcome.Busy()));
+    } catch (EngineException e) {
+      return new ShardRead.Answered(outcomeOfFailedRead(e));
     }
   }
 

@@ -7,8 +7,10 @@ import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.heap.TenantLedger;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.RecordSizes;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.RequestId;
@@ -39,6 +41,7 @@ public final class RecordReserve {
   private static final int FEW_PART = 64;
 
   private final ClusterMap map;
+  private final Router router;
   private final NodePressure pressure;
   private final Clock clock;
   private final HeapAccount account;
@@ -54,8 +57,10 @@ public final class RecordReserve {
   /** Made when it is first needed. */
   private volatile @Nullable RecentRequestIds recent;
 
-  public RecordReserve(ClusterMap map, NodePressure pressure, HeapBudget heap, Clock clock) {
+  public RecordReserve(
+      ClusterMap map, Router router, NodePressure pressure, HeapBudget heap, Clock clock) {
     this.map = map;
+    this.router = router;
     this.pressure = pressure;
     this.clock = clock;
     account = heap.account(HeapShare.IDEMPOTENCY);
@@ -63,29 +68,40 @@ public final class RecordReserve {
     fewBytes = Math.min(account.limitBytes(), RecordSizes.TABLE_BYTES_MAX) / FEW_PART;
   }
 
-  public Outcome.OfWrite write(String keyspace, Command command, Supplier<Outcome.OfWrite> send) {
+  public Outcome.OfWrite write(
+      String keyspace, Command command, long deadlineNanos, Supplier<Outcome.OfWrite> send) {
     return isCounted(command)
-        ? sendCounted(keyspace, command, command.operationCount(), () -> List.of(send.get()))
+        ? sendCounted(
+                keyspace,
+                command,
+                command.operationCount(),
+                deadlineNanos,
+                () -> List.of(send.get()))
             .getFirst()
         : send.get();
   }
 
   public List<Outcome.OfWrite> writeGroup(
-      String keyspace, WriteGroup group, Supplier<List<Outcome.OfWrite>> send) {
+      String keyspace, WriteGroup group, long deadlineNanos, Supplier<List<Outcome.OfWrite>> send) {
     return isCounted(group)
-        ? sendCounted(keyspace, group, group.writes().size(), send)
+        ? sendCounted(keyspace, group, group.writes().size(), deadlineNanos, send)
         : send.get();
   }
 
   /** With a single user there is nobody to keep a reserve for. */
   private boolean isCounted(Command command) {
     return command.requestId().isPresent()
+        && map.allows(FeatureLevel.RECORD_LOOKUPS)
         && map.state().filter(state -> state.access().users().size() > 1).isPresent()
         && !Requester.current().tenant().user().equals(Principal.ANONYMOUS.name());
   }
 
   private List<Outcome.OfWrite> sendCounted(
-      String keyspace, Command command, int operations, Supplier<List<Outcome.OfWrite>> send) {
+      String keyspace,
+      Command command,
+      int operations,
+      long deadlineNanos,
+      Supplier<List<Outcome.OfWrite>> send) {
     Optional<ShardDescriptor> shard = map.locate(keyspace, command.hash());
     if (shard.isEmpty()) {
       return send.get();
@@ -103,7 +119,10 @@ public final class RecordReserve {
     long bytes =
         RecordSizes.bytes(id, operations) - (known == 0 ? 0 : RecordSizes.bytes(id, known));
     if (!tryBegin(tenant, shard.get(), bytes)) {
-      return Collections.nCopies(operations, new Outcome.IdempotencyTableFull());
+      // The first try may have gone through another node.
+      return router.hasRecord(keyspace, new RecordLookup(command.hash(), id), deadlineNanos)
+          ? send.get()
+          : Collections.nCopies(operations, new Outcome.IdempotencyTableFull());
     }
     long keptBytes = 0;
     try {

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -204,6 +205,15 @@ final class RemoteShard implements Shard {
                     ? new PeerResponse.Busy()
                     : arrived);
     return decode(response, ReplyCodec::scan, ShardScan.Refused::new);
+  }
+
+  @Override
+  public ShardRead find(RecordLookup lookup, long deadlineNanos) {
+    return ask(
+        new ForwardedRequest.FindRecord(shard, remaining(deadlineNanos), lookup),
+        ReplyCodec::read,
+        ShardRead.Answered::new,
+        deadlineNanos);
   }
 
   @Override

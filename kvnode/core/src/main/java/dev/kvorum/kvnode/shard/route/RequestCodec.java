@@ -2,11 +2,13 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.peer.PeerRequestKind;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
+import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Changes;
+import dev.kvorum.kvnode.shard.route.ForwardedRequest.FindRecord;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Read;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Reads;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Scan;
@@ -29,6 +31,7 @@ final class RequestCodec {
   private static final byte READS = 9;
   private static final byte SCAN_GROUP = 10;
   private static final byte ALL_CHANGES = 11;
+  private static final byte FIND_RECORD = 12;
 
   private RequestCodec() {}
 
@@ -59,6 +62,7 @@ final class RequestCodec {
         out.positions(changes.positions());
         out.range(changes.keys()).u32(changes.rowsMax()).u32(changes.bytesMax());
       }
+      case FindRecord find -> find.lookup().encode(out);
       case StopCheck check -> out.u64(check.node());
       case Transfer transfer -> out.u64(transfer.node());
     }
@@ -99,6 +103,7 @@ final class RequestCodec {
                   .toList(),
               remaining,
               ScanRequest.decode(in, true));
+      case FIND_RECORD -> new FindRecord(shard, remaining, RecordLookup.decode(in));
       case 4 -> new StopCheck(shard, remaining, in.getLong());
       case 5 -> new Transfer(shard, remaining, in.getLong());
       case CHANGES, ALL_CHANGES ->
@@ -129,6 +134,7 @@ final class RequestCodec {
       case Reads _ -> READS;
       case Scan scan when scan.shards().size() > 1 -> SCAN_GROUP;
       case Scan scan -> scan.request().projection().isAll() ? 3 : PROJECTED_SCAN;
+      case FindRecord _ -> FIND_RECORD;
       case StopCheck _ -> 4;
       case Transfer _ -> 5;
       case Changes changes ->

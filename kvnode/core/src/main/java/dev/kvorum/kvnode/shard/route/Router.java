@@ -13,6 +13,7 @@ import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.StepCodec;
 import dev.kvorum.kvnode.shard.machine.command.Command;
@@ -161,9 +162,21 @@ public final class Router implements KeyValueStore {
     Outcome.OfRead outcome =
         RequestRetry.ofKey(shared, keyspace, PartitionKey.hash(key))
             .run(
-                new ReadRequest(key, consistency, replicas, () -> notFound(keyspace)),
+                new ReadRequest(
+                    (replica, until) -> replica.read(key, consistency, until),
+                    replicas,
+                    () -> notFound(keyspace)),
                 deadlineNanos);
     return isClosed(keyspace, outcome) ? new Outcome.KeyspaceNotReady() : outcome;
+  }
+
+  /** False also if the shard doesn't answer. */
+  public boolean hasRecord(String keyspace, RecordLookup lookup, long deadlineNanos) {
+    var request =
+        new ReadRequest(
+            (replica, until) -> replica.find(lookup, until), replicas, () -> notFound(keyspace));
+    return RequestRetry.ofKey(uncounted, keyspace, lookup.hash()).run(request, deadlineNanos)
+        instanceof Outcome.Found;
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
@@ -41,4 +42,7 @@ public sealed interface Shard permits LocalShard, RemoteShard {
 
   /** May wait until there is a change, or almost until the deadline. */
   ShardChanges changes(ChangesRequest request, long deadlineNanos);
+
+  /** Is linearizable. */
+  ShardRead find(RecordLookup lookup, long deadlineNanos);
 }

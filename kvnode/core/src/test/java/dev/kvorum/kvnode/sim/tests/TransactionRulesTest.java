@@ -20,6 +20,7 @@ import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
+import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import dev.kvorum.kvnode.shard.machine.TransactionTables;
@@ -171,6 +172,27 @@ class TransactionRulesTest {
       }
       writeAtOnce(some).forEach(outcome -> assertInstanceOf(Outcome.Committed.class, outcome));
       assertTrue(cluster.now() - began < 1_500 * MILLI);
+    }
+  }
+
+  @Test
+  void eachNodeFindsTheRecordOfARetryAlsoWithoutAReplica() {
+    cluster.raiseLevel();
+    cluster.createKeyspace(
+        "alone",
+        EngineKind.MEMORY,
+        List.of(List.of(cluster.node(0).id()), List.of(cluster.node(1).id())),
+        KeyspaceMode.RAFT);
+    cluster.pass(10_000);
+    for (RequestId id :
+        List.of(
+            new IdempotencyKey(bytes("id")), ScriptedLog.writer(1, 1), ScriptedLog.writer(1, 2))) {
+      var write = new Transaction(putAll("x").operations(), Optional.of(id));
+      assertEquals(List.of(false, false, false), findRecord(write));
+      assertInstanceOf(
+          Outcome.Committed.class,
+          briefly((store, deadline) -> store.write("alone", write, deadline)));
+      assertEquals(List.of(true, true, true), findRecord(write));
     }
   }
 
@@ -334,6 +356,18 @@ class TransactionRulesTest {
     }
     cluster.until("all are answered", () -> answers.stream().noneMatch(List::isEmpty));
     return answers.stream().map(List::getFirst).toList();
+  }
+
+  private List<Boolean> findRecord(Command write) {
+    var lookup = new RecordLookup(write.hash(), write.requestId().orElseThrow());
+    List<Boolean> found = new ArrayList<>();
+    for (SimNode node : cluster.nodes()) {
+      node.serveAdmin(
+          core ->
+              found.add(core.router().hasRecord("alone", lookup, node.clock().nanos() + SECOND)));
+    }
+    cluster.pass(1_000);
+    return found;
   }
 
   private int putsInASecond(Consumer<SimNode> besideEach) {

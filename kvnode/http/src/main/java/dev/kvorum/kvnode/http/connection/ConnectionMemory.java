@@ -29,6 +29,9 @@ public final class ConnectionMemory {
   /** For all spare places of a port. */
   private static final int SPARE_BYTES = 1 << 20;
 
+  /** Connections that wait for a spare place overdraw the share. */
+  private static final int WAITING_PER_SPARE = 4;
+
   /** A request line and headers up to this size are part of the connection's cost. */
   private static final int SMALL_HEAD_BYTES = 2 << 10;
 
@@ -91,7 +94,8 @@ public final class ConnectionMemory {
 
   private boolean awaitSpare(Duration waitMax) {
     try {
-      return spare.tryAcquire(waitMax.toNanos(), TimeUnit.NANOSECONDS);
+      return spare.getQueueLength() < WAITING_PER_SPARE * spareMax
+          && spare.tryAcquire(waitMax.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

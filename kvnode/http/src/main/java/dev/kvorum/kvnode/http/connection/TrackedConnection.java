@@ -11,6 +11,7 @@ import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.spi.ServerConnection;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,7 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
 
   private final Requester withoutTenant = new Requester(Requester.NODE.tenant(), this);
   private volatile boolean isCutOff;
+  private final AtomicBoolean isPaused = new AtomicBoolean();
 
   // Those of the current request; for the connection's thread.
   private Requester requester = withoutTenant;
@@ -182,6 +184,17 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
     releaseRequestPlace();
   }
 
+  /**
+   * Waits for the rate limit. The watch holds its page meanwhile, so it counts as a slow client.
+   */
+  public void pauseWatch(Duration time) throws InterruptedException {
+    isPaused.set(true);
+    Thread.sleep(time);
+    if (!isPaused.getAndSet(false)) {
+      throw new CloseConnectionException("another user needs the memory of this watch");
+    }
+  }
+
   /** Whether no request has begun since the last response: an error is then in the request line. */
   public boolean idle() {
     return state.get() == State.IDLE;
@@ -238,7 +251,7 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
 
   @Override
   public boolean cutOffIfSlow() {
-    if (wait.giveUpIfSlow()) {
+    if (isPaused.getAndSet(false) || wait.giveUpIfSlow()) {
       isCutOff = true;
       owner.slowClientCutOff();
       http.close(true);

@@ -25,6 +25,9 @@ final class AtomicAnswers {
   /** The size of the answer to a line, without a value. */
   private static final int LINE_BYTES = 300;
 
+  /** More would take too long, one after the other; they count as the largest answer. */
+  private static final int MEASURED_GETS_MAX = 32;
+
   private static final Consistency ANY_REPLICA = new Consistency.Stale(Optional.empty());
 
   private final KeyValueStore store;
@@ -49,7 +52,7 @@ final class AtomicAnswers {
     /** Comes before the write; returns the response if the batch is refused. */
     Optional<HttpResponse> reserve(String keyspace, Transaction transaction, long deadlineNanos) {
       isUnmeasured = transaction.hasReads() && unmeasured.tryAcquire();
-      int valueBytes = 0;
+      int valueBytes = isUnmeasured || !hasManyGets(transaction) ? 0 : Transaction.VALUE_BYTES_MAX;
       for (Transaction.Op operation : transaction.operations()) {
         if (!isUnmeasured
             && operation instanceof Transaction.Get
@@ -100,5 +103,11 @@ final class AtomicAnswers {
 
   private static int valueBytes(Outcome outcome) {
     return outcome instanceof Outcome.Found found ? found.value().length : 0;
+  }
+
+  private static boolean hasManyGets(Transaction transaction) {
+    return transaction.operationCount() > MEASURED_GETS_MAX
+        && transaction.operations().stream().filter(Transaction.Get.class::isInstance).count()
+            > MEASURED_GETS_MAX;
   }
 }

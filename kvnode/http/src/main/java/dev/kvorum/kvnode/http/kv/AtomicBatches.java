@@ -19,6 +19,8 @@ import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +38,12 @@ import java.util.Optional;
  * }</pre>
  */
 final class AtomicBatches {
+
+  /**
+   * Such an answer needs no chunks. It stays a {@linkplain ValueMemory small value}, which is never
+   * refused.
+   */
+  private static final int WHOLE_LINES_MAX = 32;
 
   private final KeyValueStore store;
   private final HttpLimits limits;
@@ -100,10 +108,18 @@ final class AtomicBatches {
       if (!(outcome instanceof Outcome.OfTransaction judged)) {
         return notJudged(outcome, transaction, body);
       }
+      if (judged instanceof Outcome.Committed
+          && transaction.operationCount() <= WHOLE_LINES_MAX
+          && !transaction.hasReads()) {
+        return whole(lines(transaction.operations(), judged, format, () -> {}));
+      }
       isStreamed = memory.tryKeep(judged);
       return isStreamed
           ? lines(transaction.operations(), judged, format, memory::close)
-          : OutcomeResponses.of(new Outcome.Unknown());
+          : OutcomeResponses.of(
+              judged instanceof Outcome.Committed && !transaction.isReadOnly()
+                  ? new Outcome.Unknown()
+                  : new Outcome.Busy());
     } finally {
       if (!isStreamed) {
         memory.close();
@@ -133,7 +149,17 @@ final class AtomicBatches {
     return OutcomeResponses.of(outcome);
   }
 
-  private static HttpResponse lines(
+  private static HttpResponse whole(HttpResponse.Streamed response) {
+    var out = new ByteArrayOutputStream();
+    try {
+      response.body().writeTo(out);
+    } catch (IOException e) {
+      throw new UnknownOutcomeException(e);
+    }
+    return new HttpResponse.Whole(response.status(), response.headers(), out.toByteArray());
+  }
+
+  private static HttpResponse.Streamed lines(
       List<Transaction.Op> operations,
       Outcome.OfTransaction judged,
       LineFormat format,

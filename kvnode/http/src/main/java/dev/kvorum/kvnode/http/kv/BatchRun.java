@@ -187,8 +187,7 @@ public final class BatchRun {
     List<Ended> answered = new ArrayList<>(numbers.size());
     for (HttpResponse.Whole response :
         capacity.end(group, operations.answers(group, lineDeadlineNanos()))) {
-      BatchLine line = group.lines().get(answered.size());
-      usage.lineAnswered(line.kind(), line.key(), line.valueBytes(), response);
+      count(group.lines().get(answered.size()), response);
       answered.add(
           new Ended(
               numbers.get(answered.size()), response, () -> capacity.written(group, response)));
@@ -204,7 +203,7 @@ public final class BatchRun {
             operation,
             () -> operations.answer(operation, lineDeadlineNanos()),
             deadlines.batchNanos());
-    usage.lineAnswered(operation.kind(), operation.key(), operation.valueBytes(), response);
+    count(operation, response);
     return new Ended(line, response, () -> capacity.dueWritten(operation, response));
   }
 
@@ -285,7 +284,8 @@ public final class BatchRun {
     return System.nanoTime() - deadlines.batchNanos() >= 0;
   }
 
-  private static Ended answered(int line, HttpResponse.Whole response) {
+  private Ended answered(int line, HttpResponse.Whole response) {
+    count(lines.get(line), response);
     return new Ended(line, response, () -> {});
   }
 
@@ -297,5 +297,9 @@ public final class BatchRun {
       }
     }
     memory.release();
+  }
+
+  private void count(BatchLine line, HttpResponse.Whole response) {
+    usage.lineAnswered(line.kind(), line.key(), line.valueBytes(), response);
   }
 }

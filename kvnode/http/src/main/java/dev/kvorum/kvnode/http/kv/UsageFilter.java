@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.http.kv;
 
 import dev.kvorum.kvnode.http.auth.Gate;
 import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.connection.TrackedConnection;
 import dev.kvorum.kvnode.http.usage.Accounting;
 import dev.kvorum.kvnode.http.usage.PacedOutput;
 import dev.kvorum.kvnode.http.usage.RequestUsage;
@@ -53,7 +54,11 @@ public record UsageFilter(Accounting accounting) {
   private static HttpResponse paced(HttpResponse response, LongSupplier spareBytes) {
     return response instanceof HttpResponse.Streamed(var status, var headers, var body)
         ? new HttpResponse.Streamed(
-            status, headers, out -> body.writeTo(new PacedOutput(out, spareBytes)))
+            status,
+            headers,
+            out ->
+                body.writeTo(
+                    new PacedOutput(out, spareBytes, TrackedConnection.current()::pauseWatch)))
         : response;
   }
 

@@ -11,10 +11,17 @@ import java.util.function.LongSupplier;
 public final class PacedOutput extends FilterOutputStream {
   private static final Duration PAUSE = Duration.ofMillis(250);
 
-  private final LongSupplier spareBytes;
+  /** Sleeps. */
+  public interface Pause {
+    void of(Duration time) throws InterruptedException;
+  }
 
-  public PacedOutput(OutputStream out, LongSupplier spareBytes) {
+  private final LongSupplier spareBytes;
+  private final Pause pause;
+
+  public PacedOutput(OutputStream out, LongSupplier spareBytes, Pause pause) {
     super(out);
+    this.pause = pause;
     this.spareBytes = spareBytes;
   }
 
@@ -32,12 +39,12 @@ public final class PacedOutput extends FilterOutputStream {
     }
   }
 
-  private static void pause() throws InterruptedIOException {
+  private void pause() throws InterruptedIOException {
     try {
-      Thread.sleep(PAUSE);
+      pause.of(PAUSE);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the server stops");
+      throw new InterruptedIOException("the connection is closed");
     }
   }
 }

@@ -25,11 +25,12 @@ class PacedOutputTest {
           public void flush() {
             flushed.add(size());
             assertEquals(Optional.empty(), allowance.admit(0));
-            clock.passMillis(250);
           }
         };
     new PacedOutput(
-            new CountedOutput(client, bytes -> allowance.take(0, bytes)), allowance::spareBytes)
+            new CountedOutput(client, bytes -> allowance.take(0, bytes)),
+            allowance::spareBytes,
+            time -> clock.passMillis(time.toMillis()))
         .write(new byte[1200]);
     assertEquals(List.of(500, 750, 1000), flushed);
     assertEquals(1200, client.size());

@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.http.kv;
 
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.HttpTracing;
 import dev.kvorum.kvnode.http.metrics.Metrics;
-import dev.kvorum.kvnode.http.usage.RequestUsage;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.route.RequestTrace;
@@ -47,7 +47,7 @@ final class SlowRequests {
       metrics.slowRequest();
       var slow =
           new EventLog.SlowRequest(
-              RequestUsage.current().user(),
+              Requester.current().tenant().user(),
               KvPath.kindOf(request.prologue()).label(),
               keyspace,
               PartitionKey.hash(key),

@@ -12,13 +12,16 @@ import io.helidon.webserver.http.ServerRequest;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Gives each request for keys, and each watch, its {@link RequestUsage}. */
 public record UsageFilter(Accounting accounting) {
   public Gate.Guarded ofKeys(Gate.Guarded service) {
     return (request, caller) -> {
       var usage = new RequestUsage(accounting, request, caller, keyspace(request, KvPath.ROOT));
-      HttpResponse response = usage.answer(() -> service.answer(request, caller));
+      Supplier<HttpResponse> answer = () -> service.answer(request, caller);
+      HttpResponse response =
+          usage.answer(KvPath.isRange(request.prologue()) ? () -> usage.asCurrent(answer) : answer);
       caller
           .key()
           .ifPresent(key -> usage.keyAnswered(KvPath.kindOf(request.prologue()), key, response));

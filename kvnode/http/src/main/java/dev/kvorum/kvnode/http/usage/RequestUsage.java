@@ -33,6 +33,7 @@ public final class RequestUsage {
   private final ServerRequest request;
   private final Optional<Keyspace> keyspace;
   private final Tenant tenant;
+  private final boolean isHead;
 
   /** Whose limits count: like rights, a user's do only where access is enforced. */
   private final String limitedUser;
@@ -45,19 +46,21 @@ public final class RequestUsage {
   public RequestUsage(Accounting node, ServerRequest request, Caller caller, String keyspaceName) {
     this.node = node;
     this.request = request;
+    isHead = request.prologue().method().text().equals("HEAD");
     keyspace = node.usage().keyspace(keyspaceName);
     tenant =
         new Tenant(caller.name(), keyspace.map(Keyspace::name).orElse(NodeUsage.UNKNOWN_KEYSPACE));
     limitedUser = caller.effectiveRights().name();
   }
 
-  /** That of the request that this thread answers. */
+  /** That of the batch or scan that this thread answers. */
   public static RequestUsage current() {
     return CURRENT.get();
   }
 
-  public String user() {
-    return tenant.user();
+  /** Makes this the {@link #current} one. Requests for single keys save that time. */
+  public HttpResponse asCurrent(Supplier<HttpResponse> service) {
+    return ScopedValue.where(CURRENT, this).call(service::get);
   }
 
   /** Answers with the service, or with 429. */
@@ -129,7 +132,7 @@ public final class RequestUsage {
     }
     HttpResponse response;
     try {
-      response = ScopedValue.where(CURRENT, this).call(service::get);
+      response = service.get();
     } catch (RuntimeException | Error e) {
       response = ThrownResponses.of(e, request);
     }
@@ -233,9 +236,6 @@ public final class RequestUsage {
 
   /** The text of a problem is free, and so is a body that isn't sent. */
   private int valueBytes(HttpResponse response) {
-    return response.status().family() == Status.Family.SUCCESSFUL
-            && !request.prologue().method().text().equals("HEAD")
-        ? response.bytes()
-        : 0;
+    return response.status().family() == Status.Family.SUCCESSFUL && !isHead ? response.bytes() : 0;
   }
 }

@@ -4,7 +4,7 @@ import dev.kvorum.client.admin.TopInfo.Counts;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Predicate;
 
 /** Counts for a bounded number of names. Thread-safe. */
@@ -14,22 +14,24 @@ final class UsageTable {
 
   static final String OTHERS = "(others)";
 
-  private final Map<String, Adders> byName = new ConcurrentHashMap<>();
+  private final Map<String, AtomicLongArray> byName = new ConcurrentHashMap<>();
 
-  private record Adders(LongAdder requests, LongAdder bytes, LongAdder refusals) {}
+  // One array for each name, so that a request touches one line of the processor's cache.
+  private static final int REQUESTS = 0;
+  private static final int BYTES = 1;
+  private static final int REFUSALS = 2;
 
   void add(String name, Counts counts) {
-    Adders adders = byName.get(name);
-    if (adders == null) {
-      adders =
+    AtomicLongArray sums = byName.get(name);
+    if (sums == null) {
+      sums =
           byName.computeIfAbsent(
-              byName.size() < NAMES_MAX ? name : OTHERS,
-              _ -> new Adders(new LongAdder(), new LongAdder(), new LongAdder()));
+              byName.size() < NAMES_MAX ? name : OTHERS, _ -> new AtomicLongArray(REFUSALS + 1));
     }
-    adders.requests().add(counts.requests());
-    adders.bytes().add(counts.bytes());
+    sums.addAndGet(REQUESTS, counts.requests());
+    sums.addAndGet(BYTES, counts.bytes());
     if (counts.refusals() > 0) {
-      adders.refusals().add(counts.refusals());
+      sums.addAndGet(REFUSALS, counts.refusals());
     }
   }
 
@@ -41,9 +43,7 @@ final class UsageTable {
     Map<String, Counts> counts = new TreeMap<>();
     byName.forEach(
         (name, each) ->
-            counts.put(
-                name,
-                new Counts(each.requests().sum(), each.bytes().sum(), each.refusals().sum())));
+            counts.put(name, new Counts(each.get(REQUESTS), each.get(BYTES), each.get(REFUSALS))));
     return counts;
   }
 }

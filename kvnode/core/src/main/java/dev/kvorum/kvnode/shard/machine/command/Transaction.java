@@ -111,10 +111,10 @@ public record Transaction(List<Op> operations, Optional<RequestId> requestId) im
     return OptionalInt.empty();
   }
 
-  /** Not if it reads and writes: a repeat after its own writes would find what they have left. */
+  /** Not if it has gets: a repeat after its own writes would find what they have left. */
   @Override
   public boolean isRepeatable() {
-    return requestId.isPresent() && !hasReads() || isReadOnly();
+    return !hasReads() && (requestId.isPresent() || isReadOnly());
   }
 
   public boolean isReadOnly() {

@@ -77,7 +77,7 @@ public final class LockTable {
 
   /** The locks of a key for a reader. Any thread. */
   List<Holder> holders(byte[] key) {
-    return published.getOrDefault(new HashedKey(key), List.of());
+    return published.isEmpty() ? List.of() : published.getOrDefault(new HashedKey(key), List.of());
   }
 
   /** A copy of the locks in a range for a reader. Any thread. */

@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -133,7 +134,7 @@ record LockingProcessor(
       changes.countReserved(versions);
     }
     Outcome.Prepared prepared = judge(prepare, ticket, written -> keys.put(written.key(), written));
-    Map<Integer, List<LockedKey>> byHash = new TreeMap<>();
+    Map<Integer, List<LockedKey>> byHash = new HashMap<>();
     for (LockedKey key : keys.values()) {
       byHash.computeIfAbsent(PartitionKey.hash(key.key()), _ -> new ArrayList<>(1)).add(key);
     }

@@ -30,10 +30,7 @@ final class TransactionCodec {
   static int expectedBytes(List<? extends Op> operations) {
     int bytes = 0;
     for (Op each : operations) {
-      bytes +=
-          HEAD_BYTES
-              + each.key().length
-              + (each instanceof Command.Put put ? put.value().length : 0);
+      bytes += HEAD_BYTES + each.key().length + each.valueBytes();
     }
     return bytes;
   }

@@ -4,10 +4,8 @@ import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
-import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -39,21 +37,21 @@ final class ExpirySchedule {
   /** Idempotency records are dropped this late, so that one command drops many. */
   private static final long CLEANUP_DELAY_MILLIS = 1_000;
 
-  private final Optional<KeyValueMachine> machine;
+  private final KeyValueMachine machine;
   private final ClusterMap map;
   private long begunNanos;
   private long restUntilNanos;
   private boolean isUnderWay;
 
-  ExpirySchedule(StateMachine machine, ClusterMap map, long nowNanos) {
+  ExpirySchedule(KeyValueMachine machine, ClusterMap map, long nowNanos) {
     this.map = map;
-    this.machine = machine.keyValues();
+    this.machine = machine;
     begunNanos = nowNanos;
     restUntilNanos = nowNanos;
   }
 
   boolean hasWork() {
-    return machine.isPresent() && nextMillis() != StoredValue.NEVER;
+    return nextMillis() != StoredValue.NEVER;
   }
 
   /**
@@ -71,17 +69,15 @@ final class ExpirySchedule {
   }
 
   private long nextMillis() {
-    long cleanup = machine.orElseThrow().nextCleanupMillis();
+    long cleanup = machine.nextCleanupMillis();
     return cleanup != StoredValue.NEVER && map.allows(FeatureLevel.CLEANUPS)
-        ? Math.min(machine.orElseThrow().nextRemovalMillis(), cleanup + CLEANUP_DELAY_MILLIS)
-        : machine.orElseThrow().nextRemovalMillis();
+        ? Math.min(machine.nextRemovalMillis(), cleanup + CLEANUP_DELAY_MILLIS)
+        : machine.nextRemovalMillis();
   }
 
   /** How many rows a command with this stamp looks at. */
   private int rows(long stampMillis) {
-    return stampMillis - LATE_MILLIS > machine.orElseThrow().nextRemovalMillis()
-        ? ROWS_WHEN_LATE
-        : ROWS;
+    return stampMillis - LATE_MILLIS > machine.nextRemovalMillis() ? ROWS_WHEN_LATE : ROWS;
   }
 
   void begin(long nowNanos) {
@@ -102,7 +98,7 @@ final class ExpirySchedule {
   private long dueNanos(long stampMillis, long nowNanos) {
     long unloggedMillis =
         Math.clamp(
-            (machine.orElseThrow().nextExpiryMillis() - Math.max(0, stampMillis)) / UNLOGGED_PART,
+            (machine.nextExpiryMillis() - Math.max(0, stampMillis)) / UNLOGGED_PART,
             UNLOGGED_MILLIS_MIN,
             HOUR_MILLIS);
     long untilLogged = Math.max(0, begunNanos + unloggedMillis * NANOS_PER_MILLI - nowNanos);

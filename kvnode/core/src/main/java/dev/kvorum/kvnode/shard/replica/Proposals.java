@@ -33,7 +33,7 @@ final class Proposals implements StateMachine.Applied {
   private final ForwardedWrites forwarded;
   private final StampClock stampClock = new StampClock();
   private final EntryMemory.Part entries;
-  private final ExpirySchedule expirySchedule;
+  private final Optional<ExpirySchedule> expirySchedule;
   private final WriteAdmission admission;
   private final TracedWrites traced;
   private boolean logIsFull;
@@ -61,7 +61,10 @@ final class Proposals implements StateMachine.Applied {
             options.replica(), machine, new SplittableRandom(options.seed()).nextLong());
     entries = context.entries().new Part();
     admission = new WriteAdmission(options, context.pressure(), machine, core);
-    expirySchedule = new ExpirySchedule(machine, context.map(), context.clock().nanos());
+    expirySchedule =
+        machine
+            .keyValues()
+            .map(keys -> new ExpirySchedule(keys, context.map(), context.clock().nanos()));
     observeStamp();
   }
 
@@ -211,27 +214,32 @@ final class Proposals implements StateMachine.Applied {
 
   /** Proposes to remove expired keys and old changes, if this replica leads and it is time. */
   void expireKeys(long now) {
-    if (mayExpire() && core.acceptsProposals() && expirySchedule.isDue(stamp(), now)) {
-      expirySchedule.begin(now);
+    activeExpiry().ifPresent(schedule -> expireIfDue(schedule, now));
+  }
+
+  private void expireIfDue(ExpirySchedule schedule, long now) {
+    if (core.acceptsProposals() && schedule.isDue(stamp(), now)) {
+      schedule.begin(now);
       var write =
           new PendingWrite(
-              expirySchedule.command(stamp()),
+              schedule.command(stamp()),
               PendingWrite.DiskSpace.FREED,
               now + EXPIRE_NANOS,
-              _ -> expirySchedule.end(context.clock().nanos()));
+              _ -> schedule.end(context.clock().nanos()));
       writes.add(propose(write), write);
     }
   }
 
   /** When this replica needs a turn to remove something; empty unless it leads. */
   OptionalLong nextExpiryNanos() {
-    return mayExpire()
-        ? expirySchedule.nextNanos(stamp(), context.clock().nanos())
-        : OptionalLong.empty();
+    return activeExpiry()
+        .map(schedule -> schedule.nextNanos(stamp(), context.clock().nanos()))
+        .orElse(OptionalLong.empty());
   }
 
-  private boolean mayExpire() {
-    return expirySchedule.hasWork() && core.leadsWithEarlierCommandsApplied();
+  private Optional<ExpirySchedule> activeExpiry() {
+    return expirySchedule.filter(
+        schedule -> schedule.hasWork() && core.leadsWithEarlierCommandsApplied());
   }
 
   /** The stamp that an entry would get now; negative while the shard has none. */

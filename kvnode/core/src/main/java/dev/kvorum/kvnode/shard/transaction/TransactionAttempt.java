@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.shard.transaction;
 
-import dev.kvorum.kvnode.shard.machine.StepCodec;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionPart;
@@ -32,7 +31,6 @@ final class TransactionAttempt {
   private final Consumer<Optional<Outcome.OfWrite>> result;
   private final Optional<RequestTrace> trace = RequestTrace.current();
   private final long beganNanos;
-  private final byte[] digest;
 
   /** The successor of a lost home must not decide this attempt (safety rule D6). */
   private final BooleanSupplier hasItsHome;
@@ -54,7 +52,7 @@ final class TransactionAttempt {
     transaction = plan.transaction();
     others = new Prepares(parts.subList(0, parts.size() - 1));
     home = parts.getLast();
-    digest = StepCodec.digestOf(transaction);
+
     order = plan.order(parts.size());
     beganNanos = steps.clock().nanos();
     int homeHash = transaction.hash();
@@ -152,7 +150,7 @@ final class TransactionAttempt {
         outcomes,
         others.tickets(),
         transaction.requestId(),
-        digest);
+        plan.digest());
   }
 
   /** Once a copy may have arrived, only the home's word releases the locks (safety rule T3). */

@@ -7,7 +7,6 @@ import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.Keyspace;
-import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionPart;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -110,11 +109,7 @@ public final class TransactionCoordinator {
   private static long heapBytes(Transaction transaction, long parts) {
     long bytes = parts * PART_BYTES;
     for (Transaction.Op each : transaction.operations()) {
-      bytes +=
-          OPERATION_BYTES
-              + parts * TICKET_BYTES
-              + each.key().length
-              + (each instanceof Command.Put put ? put.value().length : 0);
+      bytes += OPERATION_BYTES + parts * TICKET_BYTES + each.key().length + each.valueBytes();
     }
     return bytes;
   }

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.shard.transaction;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.machine.StepCodec;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionPart;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -34,6 +35,7 @@ final class TransactionPlan {
   }
 
   private final Transaction transaction;
+  private final byte[] digest;
   private final long deadlineNanos;
   private final boolean canWaitByAge;
 
@@ -46,8 +48,13 @@ final class TransactionPlan {
 
   TransactionPlan(Transaction transaction, long deadlineNanos, boolean canWaitByAge) {
     this.transaction = transaction;
+    digest = StepCodec.digestOf(transaction);
     this.deadlineNanos = deadlineNanos;
     this.canWaitByAge = canWaitByAge;
+  }
+
+  byte[] digest() {
+    return digest;
   }
 
   long deadlineNanos() {

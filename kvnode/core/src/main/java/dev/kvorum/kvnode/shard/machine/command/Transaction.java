@@ -33,6 +33,10 @@ public record Transaction(List<Op> operations, Optional<RequestId> requestId) im
       return Condition.ALWAYS;
     }
 
+    default int valueBytes() {
+      return this instanceof Command.Put put ? put.value().length : 0;
+    }
+
     default boolean checksDeadline() {
       return condition() instanceof Condition.Untouched;
     }

@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /**
@@ -29,10 +30,19 @@ public final class ScanMemory {
   /** Pages up to this size pass those that wait for memory. */
   private static final int SHORT_PAGE_BYTES = 256 << 10;
 
+  /** The stack of a thread that waits for an engine or for another node. */
+  private static final int THREAD_BYTES = 8 << 10;
+
+  private static final int THREADS_MIN = 64;
+
   private final FairPool pool;
+  private final Semaphore threads;
 
   public ScanMemory(HeapBudget heap, Clock clock) {
     HeapAccount account = heap.account(HeapShare.REQUESTS);
+    threads =
+        new Semaphore(
+            Math.clamp(account.limitBytes() / 16 / THREAD_BYTES, THREADS_MIN, Integer.MAX_VALUE));
     pool =
         new FairPool(
             heap.ledger("scan-bytes"),
@@ -70,6 +80,7 @@ public final class ScanMemory {
     private final Requester requester;
     private long usedBytes;
     private long reservedBytes;
+    private int threadCount;
     private boolean isLargest;
     private volatile boolean isShort;
 
@@ -93,6 +104,17 @@ public final class ScanMemory {
         return false;
       }
       reservedBytes += bytes;
+      return true;
+    }
+
+    /** Whether the page may have so many threads at a time. Otherwise it uses one. */
+    synchronized boolean tryUseThreads(int count) {
+      if (count > Math.max(1, threadCount)) {
+        if (!threads.tryAcquire(count - threadCount)) {
+          return false;
+        }
+        threadCount = count;
+      }
       return true;
     }
 
@@ -134,6 +156,10 @@ public final class ScanMemory {
     }
 
     private void release() {
+      if (threadCount > 0) {
+        threads.release(threadCount);
+        threadCount = 0;
+      }
       if (reservedBytes > 0) {
         pool.release(requester, reservedBytes);
         reservedBytes = 0;

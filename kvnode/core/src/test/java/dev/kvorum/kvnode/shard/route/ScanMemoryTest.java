@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ScanMemoryTest {
@@ -30,6 +31,17 @@ class ScanMemoryTest {
       assertEquals(MIB, account.usedBytes(), 32 << 10);
     }
     assertEquals(0, account.usedBytes());
+  }
+
+  @Test
+  void allPagesTogetherHaveALimitedNumberOfThreads() {
+    for (int round = 0; round < 2; round++) {
+      var pages = Stream.generate(() -> memory.open("a")).limit(1_000).toList();
+
+      assertEquals(50, pages.stream().filter(page -> page.tryUseThreads(8)).count());
+      assertTrue(pages.getFirst().tryUseThreads(8) && pages.getLast().tryUseThreads(1));
+      pages.forEach(ScanMemory.Reservation::close);
+    }
   }
 
   @Test

@@ -29,6 +29,13 @@ public final class WriteHold {
    */
   private static final int REST_FACTOR = 32;
 
+  /**
+   * What a rest has beyond this is put off, so that one slow hold doesn't fail the next snapshot.
+   */
+  private static final long SHORT_REST_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private static final long PUT_OFF_NANOS_MAX = 2 * REST_FACTOR * NANOS_MAX;
+
   /** What a cut is made for. */
   public enum Purpose {
     BACKUP,
@@ -47,6 +54,9 @@ public final class WriteHold {
 
   /** No hold for a snapshot begins before this time. */
   private volatile OptionalLong restUntilNanos = OptionalLong.empty();
+
+  /** How much longer the last rest should have been. */
+  private long putOffNanos;
 
   /** Waits for the view of the current hold. */
   private Optional<Consumer<HoldResult>> unanswered = Optional.empty();
@@ -172,13 +182,21 @@ public final class WriteHold {
 
   private void end(long now) {
     if (hold != null && hold.purpose() == Purpose.SNAPSHOT) {
-      restUntilNanos = OptionalLong.of(now + REST_FACTOR * Math.min(now - sinceNanos, NANOS_MAX));
+      beginRest(now);
     }
     hold = null;
     answer(new HoldResult.Refused("its leader has changed, or didn't apply its log in time"));
     for (PendingWrite write = waiting.poll(); write != null; write = waiting.poll()) {
       proposals.take(write, now);
     }
+  }
+
+  private void beginRest(long now) {
+    long owed = Math.max(0, putOffNanos - (sinceNanos - restUntilNanos.orElse(sinceNanos)));
+    long due = REST_FACTOR * Math.min(now - sinceNanos, NANOS_MAX);
+    long more = Math.clamp(due - SHORT_REST_NANOS, 0, PUT_OFF_NANOS_MAX - owed);
+    putOffNanos = owed + more;
+    restUntilNanos = OptionalLong.of(now + due - more);
   }
 
   private void answer(HoldResult result) {

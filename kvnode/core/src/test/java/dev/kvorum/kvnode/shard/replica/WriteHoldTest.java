@@ -58,6 +58,20 @@ class WriteHoldTest {
   }
 
   @Test
+  void oneSlowHoldDelaysTheNextSnapshotLittleAndManyTakeThreePercent() {
+    List<Integer> begun = new ArrayList<>();
+    for (int second = 0; second < 60; second++) {
+      if (!leader.replica.refusesSnapshots()) {
+        leader.replica.holdWrites(CUT, WriteHold.Purpose.SNAPSHOT, results::add);
+        begun.add(second);
+      }
+      group.passMillis(1_000);
+    }
+
+    assertEquals(List.of(0, 3, 6, 18, 35, 51), begun);
+  }
+
+  @Test
   void stepsOfTheShardWaitToo() {
     hold();
     leader.replica.offer(

@@ -202,7 +202,7 @@ public final class FairPool {
 
   /** Nobody outweighs such a tenant here if other pools have used up the account. */
   private boolean holdsLittle(Tenant tenant) {
-    return held.of(tenant) <= Math.min(size.reserve(), max) / 4;
+    return held.of(tenant) <= (max == 0 ? size.reserve() : Math.min(size.reserve(), max)) / 4;
   }
 
   private void count(Requester requester, long amount) {

@@ -77,8 +77,8 @@ public final class ShardQueues {
    * Sends a write when it is its turn; empty if that takes over three quarters of its time. A later
    * start would likely end with an unknown outcome.
    */
-  public <T> Optional<T> send(
-      String keyspace, Command command, long deadlineNanos, Supplier<T> write) {
+  public Optional<List<Outcome.OfWrite>> send(
+      String keyspace, Command command, long deadlineNanos, Supplier<List<Outcome.OfWrite>> write) {
     Optional<ShardDescriptor> shard =
         hasSecondUser || wasShared ? map.locate(keyspace, command.hash()) : Optional.empty();
     return shard.isEmpty()
@@ -112,7 +112,8 @@ public final class ShardQueues {
       this.shard = shard;
     }
 
-    <T> Optional<T> send(long deadlineNanos, Supplier<T> write) {
+    Optional<List<Outcome.OfWrite>> send(
+        long deadlineNanos, Supplier<List<Outcome.OfWrite>> write) {
       if (limit == QueueLimit.NONE) {
         return Optional.of(timed(write));
       }
@@ -143,17 +144,16 @@ public final class ShardQueues {
       }
     }
 
-    private <T> T timed(Supplier<T> write) {
+    private List<Outcome.OfWrite> timed(Supplier<List<Outcome.OfWrite>> write) {
       long began = clock.nanos();
       underWay.incrementAndGet();
       try {
-        T outcome = write.get();
+        List<Outcome.OfWrite> outcomes = write.get();
         // A refusal is quick however long the queue is.
-        if (!((outcome instanceof List<?> ofGroup ? ofGroup.getFirst() : outcome)
-            instanceof Outcome.Refusal)) {
+        if (!(outcomes.getFirst() instanceof Outcome.Refusal)) {
           ended(began, underWay.get());
         }
-        return outcome;
+        return outcomes;
       } finally {
         underWay.decrementAndGet();
       }

@@ -117,7 +117,8 @@ public final class NodeComponents {
             raft.transactions(),
             backups.snapshots()::open,
             raft.records(),
-            raft.queues());
+            raft.queues(),
+            raft.retries());
     features = List.of(hosting, disk, health, control, raft, leaderless, backups, comparisons);
     features.forEach(feature -> handlers.putAll(feature.handlers()));
     overview = new OverviewHandler(node.threads());

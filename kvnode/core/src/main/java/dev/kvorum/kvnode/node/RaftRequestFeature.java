@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.kvnode.fair.BusyRetries;
 import dev.kvorum.kvnode.fair.ShardQueues;
 import dev.kvorum.kvnode.peer.PeerRequestKind.Handler;
 import dev.kvorum.kvnode.peer.RequestHandler;
@@ -15,7 +16,8 @@ record RaftRequestFeature(
     TransactionCoordinator transactions,
     TransactionRecovery recovery,
     RecordReserve records,
-    ShardQueues queues)
+    ShardQueues queues,
+    BusyRetries retries)
     implements NodeFeature {
 
   static RaftRequestFeature of(NodeServices node) {
@@ -29,7 +31,8 @@ record RaftRequestFeature(
         new TransactionRecovery(node.context(), node.router(), node.liveness()::isSilent),
         new RecordReserve(
             node.map(), node.router(), node.pressure(), node.platform().heap(), node.clock()),
-        new ShardQueues(node.map(), node.local()::backlog, node.platform().heap(), node.clock()));
+        new ShardQueues(node.map(), node.local()::backlog, node.platform().heap(), node.clock()),
+        new BusyRetries(node.platform().heap(), node.clock()));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
+import dev.kvorum.kvnode.fair.BusyRetries;
 import dev.kvorum.kvnode.fair.ShardQueues;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
@@ -38,7 +39,8 @@ public record KeyspaceStores(
     TransactionCoordinator transactions,
     Function<String, Snapshot> snapshots,
     RecordReserve records,
-    ShardQueues queues)
+    ShardQueues queues,
+    BusyRetries retries)
     implements KeyValueStore {
 
   private KeyValueStore of(String keyspace) {
@@ -70,13 +72,17 @@ public record KeyspaceStores(
             keyspace,
             sent,
             deadlineNanos,
-            () -> records.write(keyspace, sent, deadlineNanos, write))
+            () ->
+                List.of(
+                    records.write(
+                        keyspace, sent, deadlineNanos, () -> sendOne(write, deadlineNanos))))
+        .map(List::getFirst)
         .orElseGet(Outcome.Busy::new);
   }
 
   @Override
   public Outcome.OfWrite writeToOne(String keyspace, Command.Write command, long deadlineNanos) {
-    return of(keyspace).writeToOne(keyspace, command, deadlineNanos);
+    return sendOne(() -> of(keyspace).writeToOne(keyspace, command, deadlineNanos), deadlineNanos);
   }
 
   @Override
@@ -92,7 +98,8 @@ public record KeyspaceStores(
   @Override
   public List<Outcome.OfWrite> writeGroup(String keyspace, WriteGroup group, long deadlineNanos) {
     KeyValueStore store = of(keyspace);
-    Supplier<List<Outcome.OfWrite>> write = () -> store.writeGroup(keyspace, group, deadlineNanos);
+    Function<WriteGroup, List<Outcome.OfWrite>> write =
+        some -> sendGroup(() -> store.writeGroup(keyspace, some, deadlineNanos), deadlineNanos);
     return queues
         .send(
             keyspace,
@@ -105,7 +112,8 @@ public record KeyspaceStores(
   @Override
   public Outcome.OfRead read(
       String keyspace, byte[] key, Consistency consistency, long deadlineNanos) {
-    return of(keyspace).read(keyspace, key, consistency, deadlineNanos);
+    return sendOne(
+        () -> of(keyspace).read(keyspace, key, consistency, deadlineNanos), deadlineNanos);
   }
 
   @Override
@@ -115,12 +123,15 @@ public record KeyspaceStores(
 
   @Override
   public List<Outcome.OfRead> readGroup(String keyspace, ReadGroup group, long deadlineNanos) {
-    return of(keyspace).readGroup(keyspace, group, deadlineNanos);
+    return sendGroup(() -> of(keyspace).readGroup(keyspace, group, deadlineNanos), deadlineNanos);
   }
 
   @Override
   public ScanResult scan(String keyspace, ScanRequest request, long deadlineNanos) {
-    return of(keyspace).scan(keyspace, request, deadlineNanos);
+    return retries.send(
+        () -> of(keyspace).scan(keyspace, request, deadlineNanos),
+        result -> result instanceof ScanResult.Refused(Outcome.Busy _),
+        deadlineNanos);
   }
 
   @Override
@@ -137,5 +148,16 @@ public record KeyspaceStores(
   public Snapshot snapshot(String keyspace) {
     KeyValueStore store = of(keyspace);
     return isLeaderless(keyspace) ? store.snapshot(keyspace) : snapshots.apply(keyspace);
+  }
+
+  private <T extends Outcome> T sendOne(Supplier<T> request, long deadlineNanos) {
+    return retries.send(request, Outcome.Busy.class::isInstance, deadlineNanos);
+  }
+
+  private <T extends Outcome> List<T> sendGroup(Supplier<List<T>> request, long deadlineNanos) {
+    return retries.send(
+        request,
+        all -> !all.isEmpty() && Collections.frequency(all, new Outcome.Busy()) == all.size(),
+        deadlineNanos);
   }
 }

@@ -2,53 +2,87 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.command.RequestId;
+import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/**
- * Asks whether a shard has the record of a request.
- *
- * @param hash that its command is routed by
- */
-public record RecordLookup(int hash, RequestId id) {
+/** Asks a shard which writes of a request it would answer from a record. */
+public final class RecordLookup {
+  private final int hash;
+  private final RequestId id;
+  private final List<WriteDigest> writes;
 
-  /** {@link Outcome.Found} without a value, or {@link Outcome.Missing}. Any thread. */
+  private RecordLookup(int hash, RequestId id, List<WriteDigest> writes) {
+    this.hash = hash;
+    this.id = id;
+    this.writes = writes;
+  }
+
+  /** For a command with a request id. */
+  public static RecordLookup of(Command command) {
+    List<? extends Command> writes =
+        command instanceof WriteGroup group ? group.writes() : List.of(command);
+    return new RecordLookup(
+        command.hash(),
+        command.requestId().orElseThrow(),
+        writes.stream().map(new WriteDigest.Hasher()::of).toList());
+  }
+
+  /** The hash that its command is routed by. */
+  public int hash() {
+    return hash;
+  }
+
+  /** {@link Outcome.Found}, whose value is a {@link BitSet} of these writes. Any thread. */
   public ShardRead in(StateMachine machine) {
     Optional<ShardState> state = machine.shardState().filter(shard -> shard.serves(hash));
-    boolean isFound = state.isPresent() && isIn(machine.engine(), state.get().range());
+    BitSet found = state.map(shard -> in(machine.engine(), shard.range())).orElseGet(BitSet::new);
     if (state.filter(machine::isStillIn).isEmpty()) {
       return new ShardRead.KeyNotInShard();
     }
-    OptionalLong age = OptionalLong.empty();
-    return new ShardRead.Answered(
-        isFound ? new Outcome.Found(new byte[0], 0, age) : new Outcome.Missing(age));
+    return new ShardRead.Answered(new Outcome.Found(found.toByteArray(), 0, OptionalLong.empty()));
   }
 
-  private boolean isIn(Engine engine, HashRange own) {
-    return switch (id) {
-      case IdempotencyKey(byte[] key) -> engine.get(EngineKeys.dedupe(hash, key)).isPresent();
-      case WriterRequest request ->
-          engine
-              .get(EngineKeys.writer(own.from(), request.writer()))
-              .filter(row -> WriterRecord.decode(row).sequence() >= request.sequence())
-              .isPresent();
-    };
+  private BitSet in(Engine engine, HashRange own) {
+    var found = new BitSet();
+    switch (id) {
+      case IdempotencyKey(byte[] key) ->
+          found.set(0, engine.get(EngineKeys.dedupe(hash, key)).isPresent());
+      case WriterRequest(var writer, long sequence) -> {
+        Optional<WriterRecord> record =
+            engine.get(EngineKeys.writer(own.from(), writer)).map(WriterRecord::decode);
+        for (int i = 0; record.isPresent() && i < writes.size(); i++) {
+          found.set(i, answers(record.get(), sequence, writes.get(i)));
+        }
+      }
+    }
+    return found;
+  }
+
+  private static boolean answers(WriterRecord record, long sequence, WriteDigest write) {
+    return record.sequence() > sequence
+        || (record.sequence() == sequence && record.outcomeOf(write).isPresent());
   }
 
   public void encode(WireBuffer out) {
-    out.u32(hash).raw(RequestIdCodec.encode(Optional.of(id)));
+    out.u32(hash).raw(RequestIdCodec.encode(Optional.of(id))).u32(writes.size());
+    writes.forEach(write -> out.u64(write.high()).u64(write.low()));
   }
 
   public static RecordLookup decode(ByteBuffer in) {
     return new RecordLookup(
         in.getInt(),
         RequestIdCodec.decode(in)
-            .orElseThrow(() -> new IllegalArgumentException("a lookup without a request id")));
+            .orElseThrow(() -> new IllegalArgumentException("a lookup without a request id")),
+        WireBuffer.list(in, each -> new WriteDigest(each.getLong(), each.getLong())));
   }
 }

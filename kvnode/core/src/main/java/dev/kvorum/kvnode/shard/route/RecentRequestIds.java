@@ -3,34 +3,84 @@ package dev.kvorum.kvnode.shard.route;
 import dev.kvorum.kvnode.shard.machine.RecordSizes;
 import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.command.RequestId;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
-import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * The writers and idempotency keys that have passed this node lately, as hashes in a table of a
- * fixed size. It may forget one, which then counts as new. Any thread, without a lock.
+ * The writers and idempotency keys whose records this node has counted, as hashes in a table of a
+ * fixed size. One counts as new again when its count ends, or if it was pushed out. Thread-safe.
  */
 final class RecentRequestIds {
+  static final int SLOT_BYTES = 2 * Integer.BYTES + Long.BYTES + 2 * Short.BYTES;
 
   /** A hash is in one of so many slots. */
   private static final int WINDOW = 32;
 
-  // A slot has a part of the hash, the number of operations, and the minute of the last use.
-  private static final long HASH_MASK = -1L << 26;
-  private static final int OPERATIONS_SHIFT = 16;
-  private static final int MINUTE_MASK = (1 << OPERATIONS_SHIFT) - 1;
-
   private static final long KEPT_MINUTES = RecordSizes.KEPT.toMinutes();
   private static final long GOLDEN_RATIO = 0x9e3779b97f4a7c15L;
 
-  private final AtomicLongArray slots;
+  /** By how much a record may become larger than it was counted. */
+  record Growth(boolean isNew, int operations) {}
+
+  private final int[] hashes;
+  private final int[] firstMinutes;
+
+  /** Operations that the record has room for; 0 in an empty slot. */
+  private final short[] counted;
+
+  // A writer's latest request, and its operations so far. They may come in several writes.
+  private final long[] sequences;
+  private final short[] used;
 
   RecentRequestIds(int capacity) {
-    slots = new AtomicLongArray(capacity + WINDOW);
+    int slots = capacity + WINDOW;
+    hashes = new int[slots];
+    firstMinutes = new int[slots];
+    counted = new short[slots];
+    sequences = new long[slots];
+    used = new short[slots];
+  }
+
+  /** A write takes the room that its record has. */
+  synchronized Growth begin(long shard, RequestId id, int operations, long minute) {
+    long hash = hash(shard, id);
+    int slot = find(hash);
+    if (!isCurrent(slot, hash, minute)) {
+      return new Growth(true, operations);
+    }
+    if (!(id instanceof WriterRequest request)) {
+      return new Growth(false, 0);
+    }
+    if (request.sequence() > sequences[slot]) {
+      sequences[slot] = request.sequence();
+      used[slot] = 0;
+    }
+    int wanted = plus(used[slot], operations);
+    used[slot] = (short) Math.min(wanted, counted[slot]);
+    return new Growth(false, wanted - used[slot]);
+  }
+
+  /** The write may have been applied, and its growth is counted. */
+  synchronized void grow(long shard, RequestId id, Growth growth, long minute) {
+    long hash = hash(shard, id);
+    int slot = find(hash);
+    if (!isCurrent(slot, hash, minute)) {
+      hashes[slot] = upperHalf(hash);
+      firstMinutes[slot] = Math.toIntExact(minute);
+      sequences[slot] = id instanceof WriterRequest request ? request.sequence() : 0;
+      counted[slot] = 0;
+      used[slot] = 0;
+    }
+    counted[slot] = plus(counted[slot], growth.operations());
+    used[slot] = plus(used[slot], growth.operations());
+  }
+
+  private static short plus(int operations, int more) {
+    return (short) Math.min(operations + more, Transaction.OPERATIONS_MAX);
   }
 
   /** Each shard has its own record of an id. */
-  static long hash(long shard, RequestId id) {
+  private static long hash(long shard, RequestId id) {
     long hash = mix(0, shard);
     switch (id) {
       case WriterRequest request ->
@@ -49,41 +99,26 @@ final class RecentRequestIds {
     return product ^ (product >>> 32);
   }
 
-  /** Of the largest request with this id; 0 if there was none. */
-  int operations(long hash, long minute) {
-    long slot = slots.get(find(hash, minute));
-    return has(slot, hash) && age(slot, minute) <= KEPT_MINUTES
-        ? (int) (slot & ~HASH_MASK) >>> OPERATIONS_SHIFT
-        : 0;
-  }
-
-  void remember(long hash, int operations, long minute) {
-    slots.lazySet(
-        find(hash, minute),
-        (hash & HASH_MASK) | ((long) operations << OPERATIONS_SHIFT) | (minute & MINUTE_MASK));
-  }
-
   /** The slot of a hash, or else an empty one, or else the oldest. */
-  private int find(long hash, long minute) {
-    int first = Math.floorMod(hash, slots.length() - WINDOW + 1);
+  private int find(long hash) {
+    int first = Math.floorMod(hash, hashes.length - WINDOW + 1);
     int oldest = first;
-    for (int i = first; i < first + WINDOW; i++) {
-      long slot = slots.get(i);
-      if (slot == 0 || has(slot, hash)) {
-        return i;
+    for (int slot = first; slot < first + WINDOW; slot++) {
+      if (counted[slot] == 0 || hashes[slot] == upperHalf(hash)) {
+        return slot;
       }
-      if (age(slot, minute) > age(slots.get(oldest), minute)) {
-        oldest = i;
-      }
+      oldest = firstMinutes[slot] < firstMinutes[oldest] ? slot : oldest;
     }
     return oldest;
   }
 
-  private static boolean has(long slot, long hash) {
-    return ((slot ^ hash) & HASH_MASK) == 0;
+  private boolean isCurrent(int slot, long hash, long minute) {
+    return counted[slot] > 0
+        && hashes[slot] == upperHalf(hash)
+        && minute - firstMinutes[slot] <= KEPT_MINUTES;
   }
 
-  private static long age(long slot, long minute) {
-    return (minute - slot) & MINUTE_MASK;
+  private static int upperHalf(long hash) {
+    return (int) (hash >>> Integer.SIZE);
   }
 }

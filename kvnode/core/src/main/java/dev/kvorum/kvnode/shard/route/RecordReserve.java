@@ -18,8 +18,11 @@ import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.NodePressure;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -27,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +43,8 @@ public final class RecordReserve {
 
   /** A user has few records up to this part of the share, or of a shard's table. */
   private static final int FEW_PART = 64;
+
+  private static final Outcome.OfWrite FULL = new Outcome.IdempotencyTableFull();
 
   private final ClusterMap map;
   private final Router router;
@@ -70,22 +76,42 @@ public final class RecordReserve {
 
   public Outcome.OfWrite write(
       String keyspace, Command command, long deadlineNanos, Supplier<Outcome.OfWrite> send) {
-    return isCounted(command)
-        ? sendCounted(
-                keyspace,
-                command,
-                command.operationCount(),
-                deadlineNanos,
-                () -> List.of(send.get()))
-            .getFirst()
-        : send.get();
+    if (!isCounted(command)) {
+      return send.get();
+    }
+    return sendIfRoom(keyspace, command, command.operationCount(), () -> List.of(send.get()))
+        .map(List::getFirst)
+        .orElseGet(() -> recorded(keyspace, command, deadlineNanos).get(0) ? send.get() : FULL);
   }
 
   public List<Outcome.OfWrite> writeGroup(
-      String keyspace, WriteGroup group, long deadlineNanos, Supplier<List<Outcome.OfWrite>> send) {
-    return isCounted(group)
-        ? sendCounted(keyspace, group, group.writes().size(), deadlineNanos, send)
-        : send.get();
+      String keyspace,
+      WriteGroup group,
+      long deadlineNanos,
+      Function<WriteGroup, List<Outcome.OfWrite>> send) {
+    if (!isCounted(group)) {
+      return send.apply(group);
+    }
+    return sendIfRoom(keyspace, group, group.writes().size(), () -> send.apply(group))
+        .orElseGet(() -> sendOnly(recorded(keyspace, group, deadlineNanos), group, send));
+  }
+
+  /** Asks the shard, as the first try may have gone through another node. */
+  private BitSet recorded(String keyspace, Command command, long deadlineNanos) {
+    return router.recordedWrites(keyspace, RecordLookup.of(command), deadlineNanos);
+  }
+
+  private static List<Outcome.OfWrite> sendOnly(
+      BitSet repeats, WriteGroup group, Function<WriteGroup, List<Outcome.OfWrite>> send) {
+    List<Outcome.OfWrite> outcomes =
+        new ArrayList<>(Collections.nCopies(group.writes().size(), FULL));
+    if (!repeats.isEmpty()) {
+      var some =
+          new WriteGroup(repeats.stream().mapToObj(group.writes()::get).toList(), group.writer());
+      Iterator<Outcome.OfWrite> answers = send.apply(some).iterator();
+      repeats.stream().forEach(position -> outcomes.set(position, answers.next()));
+    }
+    return outcomes;
   }
 
   /** With a single user there is nobody to keep a reserve for. */
@@ -96,42 +122,34 @@ public final class RecordReserve {
         && !Requester.current().tenant().user().equals(Principal.ANONYMOUS.name());
   }
 
-  private List<Outcome.OfWrite> sendCounted(
-      String keyspace,
-      Command command,
-      int operations,
-      long deadlineNanos,
-      Supplier<List<Outcome.OfWrite>> send) {
+  private Optional<List<Outcome.OfWrite>> sendIfRoom(
+      String keyspace, Command command, int operations, Supplier<List<Outcome.OfWrite>> send) {
     Optional<ShardDescriptor> shard = map.locate(keyspace, command.hash());
     if (shard.isEmpty()) {
-      return send.get();
+      return Optional.of(send.get());
     }
     RequestId id = command.requestId().orElseThrow();
     RecentRequestIds ids = Objects.requireNonNullElseGet(recent, this::makeRecent);
-    long hash = RecentRequestIds.hash(shard.get().id(), id);
     long minute = minuteOf(clock.nanos());
-    int known = ids.operations(hash, minute);
-    if (known >= operations) {
-      ids.remember(hash, known, minute);
-      return send.get();
+    RecentRequestIds.Growth growth = ids.begin(shard.get().id(), id, operations, minute);
+    if (growth.operations() == 0) {
+      return Optional.of(send.get());
     }
     Tenant tenant = Requester.current().tenant();
     long bytes =
-        RecordSizes.bytes(id, operations) - (known == 0 ? 0 : RecordSizes.bytes(id, known));
+        RecordSizes.bytes(id, growth.operations())
+            - (growth.isNew() ? 0 : RecordSizes.bytes(id, 0));
     if (!tryBegin(tenant, shard.get(), bytes)) {
-      // The first try may have gone through another node.
-      return router.hasRecord(keyspace, new RecordLookup(command.hash(), id), deadlineNanos)
-          ? send.get()
-          : Collections.nCopies(operations, new Outcome.IdempotencyTableFull());
+      return Optional.empty();
     }
     long keptBytes = 0;
     try {
       List<Outcome.OfWrite> outcomes = send.get();
       if (!outcomes.stream().allMatch(Outcome.Refusal.class::isInstance)) {
-        ids.remember(hash, operations, minute);
+        ids.grow(shard.get().id(), id, growth, minute);
         keptBytes = bytes;
       }
-      return outcomes;
+      return Optional.of(outcomes);
     } finally {
       end(tenant, bytes, keptBytes);
     }
@@ -170,7 +188,7 @@ public final class RecordReserve {
     RecentRequestIds made = recent;
     if (made == null) {
       int capacity = Math.toIntExact(account.limitBytes() / RecordSizes.SMALLEST_BYTES);
-      account.add((long) capacity * Long.BYTES);
+      account.add((long) capacity * RecentRequestIds.SLOT_BYTES);
       made = new RecentRequestIds(capacity);
       recent = made;
     }

@@ -26,6 +26,7 @@ import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.route.WriteRequest.Repeat;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -170,13 +171,15 @@ public final class Router implements KeyValueStore {
     return isClosed(keyspace, outcome) ? new Outcome.KeyspaceNotReady() : outcome;
   }
 
-  /** False also if the shard doesn't answer. */
-  public boolean hasRecord(String keyspace, RecordLookup lookup, long deadlineNanos) {
+  /** The positions of the writes that have a record; none if the shard doesn't answer. */
+  public BitSet recordedWrites(String keyspace, RecordLookup lookup, long deadlineNanos) {
     var request =
         new ReadRequest(
             (replica, until) -> replica.find(lookup, until), replicas, () -> notFound(keyspace));
     return RequestRetry.ofKey(uncounted, keyspace, lookup.hash()).run(request, deadlineNanos)
-        instanceof Outcome.Found;
+            instanceof Outcome.Found found
+        ? BitSet.valueOf(found.value())
+        : new BitSet();
   }
 
   @Override

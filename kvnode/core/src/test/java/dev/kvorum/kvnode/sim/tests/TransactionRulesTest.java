@@ -4,13 +4,16 @@ import static dev.kvorum.kvnode.sim.clients.SimClient.bytes;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.access.Tenant;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.log.DiskSpaceLimits;
@@ -141,6 +144,34 @@ class TransactionRulesTest {
                 store.scan(DEFAULT, scanOf(KeyRange.prefix(bytes("txn1"))), deadline)));
     assertInstanceOf(Outcome.Created.class, cluster.write(Commands.put("txn0", "later")));
     assertTrue(cluster.now() - locked < 2_500 * MILLI);
+  }
+
+  @Test
+  void ofTheWritesThatAShardRefusesAsBusyAFewOfEachUserWait() {
+    cluster.raiseLevel();
+    lock(Commands.put("txn0", "never"), 1);
+    for (SimNode node : cluster.nodes()) {
+      HeapAccount requests = node.heap.account(HeapShare.REQUESTS);
+      requests.add(requests.limitBytes());
+    }
+
+    var noisy = Stream.generate(() -> beginPutAs("noisy")).limit(100).toList();
+    cluster.pass(200);
+    var quiet = beginPutAs("quiet");
+
+    assertEquals(91, Collections.frequency(noisy, List.of(new Outcome.Busy())));
+    cluster.until("the lock is gone", () -> !quiet.isEmpty());
+    assertFalse(quiet.getFirst() instanceof Outcome.Refusal, quiet::toString);
+  }
+
+  private List<Outcome.OfWrite> beginPutAs(String user) {
+    var requester = new Requester(new Tenant(user, DEFAULT), () -> false);
+    return cluster.begin(
+        cluster.node(0),
+        (store, deadline) ->
+            Requester.binding(() -> requester)
+                .call(
+                    () -> store.write(DEFAULT, Commands.put("txn0", user), deadline + 5 * SECOND)));
   }
 
   @Test
@@ -359,12 +390,15 @@ class TransactionRulesTest {
   }
 
   private List<Boolean> findRecord(Command write) {
-    var lookup = new RecordLookup(write.hash(), write.requestId().orElseThrow());
+    var lookup = RecordLookup.of(write);
     List<Boolean> found = new ArrayList<>();
     for (SimNode node : cluster.nodes()) {
       node.serveAdmin(
           core ->
-              found.add(core.router().hasRecord("alone", lookup, node.clock().nanos() + SECOND)));
+              found.add(
+                  core.router()
+                      .recordedWrites("alone", lookup, node.clock().nanos() + SECOND)
+                      .get(0)));
     }
     cluster.pass(1_000);
     return found;

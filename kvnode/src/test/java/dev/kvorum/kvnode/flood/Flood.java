@@ -46,7 +46,7 @@ public final class Flood implements AutoCloseable {
   }
 
   /** More than the values of 1 MiB that fit into the default pod's share for requests. */
-  private static final int CLIENTS = Integer.getInteger("flood.clients", 200);
+  public static final int CLIENTS = Integer.getInteger("flood.clients", 200);
 
   /** Beyond this, clients share their requests, and so their keys. */
   private static final int BODY_BYTES_MAX = 32 << 20;
@@ -59,18 +59,34 @@ public final class Flood implements AutoCloseable {
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Map<String, Long> ends = new ConcurrentHashMap<>();
 
-  public Flood(FloodUser user, Case flood) throws InterruptedException {
+  private Flood(int port, List<FloodClient.Request> requests, Reading reading, int clients)
+      throws InterruptedException {
+    for (int client = 0; client < clients; client++) {
+      FloodClient.Request request = requests.get(client % requests.size());
+      threads.execute(() -> run(port, request, reading));
+    }
+    Thread.sleep(HEAD_START);
+  }
+
+  public static Flood of(FloodUser user, Case flood, int clients) throws InterruptedException {
     List<FloodClient.Request> requests = new ArrayList<>();
     for (long bytes = 0;
-        requests.size() < CLIENTS && bytes < BODY_BYTES_MAX;
+        requests.size() < clients && bytes < BODY_BYTES_MAX;
         bytes += requests.getLast().body().length) {
       requests.add(flood.kind().of(new FloodClient(user, flood.size(), requests.size())));
     }
-    for (int client = 0; client < CLIENTS; client++) {
-      FloodClient.Request request = requests.get(client % requests.size());
-      threads.execute(() -> run(user.port(), request, flood.reading()));
-    }
-    Thread.sleep(HEAD_START);
+    return new Flood(user.port(), requests, flood.reading(), clients);
+  }
+
+  /** Each client gets one of the paths. */
+  public static Flood ofPaths(FloodUser user, List<String> paths, Reading reading)
+      throws InterruptedException {
+    var client = new FloodClient(user, Size.SMALL, 0);
+    return new Flood(
+        user.port(),
+        paths.stream().map(path -> client.request("GET", path, "")).toList(),
+        reading,
+        CLIENTS);
   }
 
   /** Writes the keys that the requests of floods and of quiet users read. */
@@ -105,14 +121,14 @@ public final class Flood implements AutoCloseable {
   /** Returns whether the connection takes another. */
   private boolean sendOne(FloodConnection connection, FloodClient.Request request, Reading reading)
       throws IOException {
+    connection.send(request);
     if (reading == Reading.UNREAD) {
-      connection.send(request);
       count("unread");
       return true;
     }
-    FloodConnection.Response response = connection.exchange(request);
-    count(Integer.toString(response.status()));
-    return !response.isLast();
+    int status = connection.readStatus();
+    count(Integer.toString(status));
+    return !connection.readRest(request, status).isLast();
   }
 
   private void count(String end) {

@@ -30,7 +30,7 @@ final class FloodBenchmark {
     int failed = report("none", idle, idle, Map.of());
     for (Flood.Case each : Flood.Case.all()) {
       if (chosen.matcher(each.toString()).find()) {
-        try (var flood = new Flood(noisy, each)) {
+        try (var flood = Flood.of(noisy, each, Flood.CLIENTS)) {
           failed += report(each.toString(), QuietLoad.run(quiet, requests), idle, flood.ends());
         }
       }

@@ -20,7 +20,7 @@ record FloodClient(FloodUser user, Flood.Size size, int number) {
   static final int STORED_KEYS = 8;
 
   /** Shorter than a node waits for a stalled client: otherwise that would end a flood in time. */
-  static final int TIMEOUT_SECONDS = 25;
+  static final int TIMEOUT_SECONDS = Integer.getInteger("flood.timeout", 25);
 
   private static final String TIMEOUT = "?timeout=" + TIMEOUT_SECONDS + "s";
 
@@ -74,7 +74,7 @@ record FloodClient(FloodUser user, Flood.Size size, int number) {
   }
 
   String value(int largestBytes) {
-    return "v".repeat(size == Flood.Size.SMALL ? 1 : largestBytes);
+    return "v".repeat(size == Flood.Size.SMALL ? Math.min(128, largestBytes) : largestBytes);
   }
 
   String puts(int largestLines, int largestBytes) {

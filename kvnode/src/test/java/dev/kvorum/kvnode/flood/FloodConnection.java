@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 final class FloodConnection implements Closeable {
 
   private static final int KEPT_BYTES = 4 << 10;
-  private static final int TIMEOUT_MILLIS = 2_000 * FloodClient.TIMEOUT_SECONDS;
+  private static final int TIMEOUT_MILLIS = 50_000;
   private static final Pattern INCOMPLETE = Pattern.compile("\"failed\":[1-9]|\"cursor\":\"");
 
   private final Socket socket = new Socket();
@@ -55,10 +55,17 @@ final class FloodConnection implements Closeable {
     socket.getOutputStream().write(request.body());
   }
 
-  /** Reads a watch until it has listed its keys. */
   Response exchange(FloodClient.Request request) throws IOException {
     send(request);
-    int status = Integer.parseInt(line().substring(9, 12));
+    return readRest(request, readStatus());
+  }
+
+  int readStatus() throws IOException {
+    return Integer.parseInt(line().substring(9, 12));
+  }
+
+  /** Reads a watch until it has listed its keys. */
+  Response readRest(FloodClient.Request request, int status) throws IOException {
     Map<String, String> headers = new HashMap<>();
     for (String line = line(); !line.isEmpty(); line = line()) {
       String[] header = line.toLowerCase(Locale.ROOT).split(": *", 2);

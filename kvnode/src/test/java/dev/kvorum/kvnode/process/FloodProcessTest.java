@@ -3,6 +3,9 @@ package dev.kvorum.kvnode.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.admin.AdminLevel;
+import dev.kvorum.client.admin.AdminRoute;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.kvnode.flood.Flood;
 import dev.kvorum.kvnode.flood.FloodKind;
 import dev.kvorum.kvnode.flood.FloodUser;
@@ -15,9 +18,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -41,17 +41,11 @@ class FloodProcessTest {
 
   private static final int SMALLEST_HEAP = 54;
   private static final int DEFAULT_HEAP = 467;
+
+  /** More than the smallest pod has connections. */
+  private static final int CROWD = 1_000;
+
   private static final Pattern CHOSEN = Pattern.compile(System.getProperty("flood.cases", ""));
-
-  /** Also fails for timeouts beside the largest requests, which overload a small machine. */
-  private static final boolean IS_STRICT = Boolean.getBoolean("flood.strict");
-
-  /** Otherwise such a flood ends after this time, which is longer than a wait for memory. */
-  private static final int OVERLOAD_SECONDS = 5;
-
-  /** These go on: an unfair order shows only as a wait that lasts as long as they do. */
-  private static final Set<FloodKind> WITH_TURNS =
-      Set.of(FloodKind.SNAPSHOT, FloodKind.WATCH, FloodKind.FEED);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;
@@ -60,7 +54,7 @@ class FloodProcessTest {
   @ValueSource(ints = {SMALLEST_HEAP, DEFAULT_HEAP})
   void aQuietUserIsServedBesideEachFlood(int heap) throws Exception {
 
-    List<Flood.Case> cases = cases(heap);
+    List<Trial> cases = cases(heap);
     Assumptions.assumeFalse(cases.isEmpty());
     try (var cluster = cluster(3, heap)) {
       start(cluster);
@@ -78,17 +72,15 @@ class FloodProcessTest {
               .toList(),
           "without a flood");
       List<Failure> failures = new ArrayList<>();
-      for (Flood.Case each : cases) {
+      for (Trial each : cases) {
         try {
-          failures.addAll(failuresBeside(each, noisy, quiet));
+          failures.addAll(failuresBeside(each, each.start().flood(noisy, cluster), quiet));
         } finally {
           assertRunning(cluster, each);
         }
         ProcessCluster.await(
             "the replicas have applied the flood", () -> hasApplied(cluster, each));
       }
-      failures.removeIf(
-          each -> !IS_STRICT && each.isTimeout() && each.flood().size() == Flood.Size.LARGEST);
       if (!failures.isEmpty() && failures.stream().allMatch(Failure::isTimeout)) {
         throw new OutOfTime(failures.toString());
       }
@@ -96,21 +88,64 @@ class FloodProcessTest {
     }
   }
 
+  private interface Start {
+    Flood flood(FloodUser noisy, ProcessCluster cluster) throws Exception;
+  }
+
+  private record Trial(String name, Start start) {
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
+
   /** Each share has cases of all kinds. It leaves the small ones to the smallest pod. */
-  private static List<Flood.Case> cases(int heap) {
+  private static List<Trial> cases(int heap) {
     Share share = Share.parse(Share.CHOSEN);
-    List<Flood.Case> all = Flood.Case.all();
+    List<Trial> all = allCases();
     return IntStream.range(0, all.size())
         .filter(index -> share.numbers().contains(1 + (index + heap) % share.count()))
         .mapToObj(all::get)
         .filter(
-            each ->
-                share.count() == 1 || heap == SMALLEST_HEAP || each.size() == Flood.Size.LARGEST)
+            each -> share.count() == 1 || heap == SMALLEST_HEAP || each.name().contains("LARGEST"))
         .filter(each -> CHOSEN.matcher(heap + " " + each).find())
         .toList();
   }
 
-  private boolean hasApplied(ProcessCluster cluster, Flood.Case flood) {
+  private static List<Trial> allCases() {
+    List<Trial> all = new ArrayList<>();
+    for (Flood.Reading reading : Flood.Reading.values()) {
+      all.add(
+          new Trial(
+              "ADMIN " + reading,
+              (noisy, cluster) ->
+                  Flood.ofPaths(
+                      new FloodUser(noisy.name(), noisy.token(), "", cluster.adminPort(0)),
+                      viewPaths(),
+                      reading)));
+      for (FloodKind kind : List.of(FloodKind.GET, FloodKind.PUT, FloodKind.WATCH)) {
+        var flood = new Flood.Case(kind, Flood.Size.SMALL, reading);
+        all.add(new Trial(flood + " CROWD", (noisy, _) -> Flood.of(noisy, flood, CROWD)));
+      }
+    }
+    for (Flood.Case flood : Flood.Case.all()) {
+      all.add(new Trial(flood.toString(), (noisy, _) -> Flood.of(noisy, flood, Flood.CLIENTS)));
+    }
+    return all;
+  }
+
+  /** All that the admin level view allows. The higher levels may stop nodes anyway. */
+  private static List<String> viewPaths() throws IllegalAccessException {
+    List<String> paths = new ArrayList<>(List.of("/metrics", "/console/"));
+    for (var field : AdminRoutes.class.getFields()) {
+      if (field.get(null) instanceof AdminRoute<?, ?> route && route.level() == AdminLevel.VIEW) {
+        paths.add(route.path().replace("{name}", "default"));
+      }
+    }
+    return paths;
+  }
+
+  private boolean hasApplied(ProcessCluster cluster, Trial flood) {
     assertRunning(cluster, flood);
     return IntStream.range(0, cluster.size())
         .mapToObj(cluster::status)
@@ -121,19 +156,21 @@ class FloodProcessTest {
                         .allMatch(replica -> replica.path("applied").equals(replica.path("last"))));
   }
 
-  private void assertRunning(ProcessCluster cluster, Flood.Case after) {
+  private void assertRunning(ProcessCluster cluster, Trial after) {
     for (int node = 0; node < cluster.size(); node++) {
       assertTrue(cluster.isRunning(node), after + " has ended a node; see " + folder);
     }
   }
 
-  private static List<Failure> failuresBeside(
-      Flood.Case each, FloodUser noisy, List<FloodUser> quiet) throws Exception {
-    try (var flood = new Flood(noisy, each)) {
-      if (!IS_STRICT && each.size() == Flood.Size.LARGEST && !WITH_TURNS.contains(each.kind())) {
-        CompletableFuture.delayedExecutor(OVERLOAD_SECONDS, TimeUnit.SECONDS).execute(flood::close);
-      }
+  private static List<Failure> failuresBeside(Trial each, Flood flood, List<FloodUser> quiet)
+      throws Exception {
+    try (flood) {
       List<QuietLoad.Result> results = QuietLoad.run(quiet, QuietLoad.ROUND);
+      if (!each.name().contains("WITH_WRITER")) { // an earlier case may have used up the records
+        ProcessCluster.await(
+            each + " is served, too",
+            () -> flood.ends().keySet().stream().anyMatch(end -> end.matches("2..|404|unread")));
+      }
       Map<String, Long> ends = flood.ends();
       var slowest = Collections.max(results, Comparator.comparingLong(QuietLoad.Result::nanos));
       List<Failure> failures =
@@ -149,21 +186,21 @@ class FloodProcessTest {
           "%s: %s; the slowest quiet request was %s with %d ms %s%n",
           each, ends, slowest.kind(), slowest.nanos() / 1_000_000, failures);
       assertTrue(
-          ends.keySet().stream().allMatch(end -> end.matches("2..|404|50[34]|unread|broken")),
+          ends.keySet().stream().allMatch(end -> end.matches("2..|40[49]|50[34]|unread|broken")),
           each + " is no valid request: " + ends);
       return failures;
     }
   }
 
-  private record Failure(Flood.Case flood, String keyspace, FloodKind kind, String text) {
+  private record Failure(Trial flood, String keyspace, FloodKind kind, String text) {
 
     /** Whether a slow machine explains it. Not where the flood wants the same turns. */
     boolean isTimeout() {
       if (kind == FloodKind.SNAPSHOT && text.contains("problem:busy")) {
-        return flood.kind() != FloodKind.SNAPSHOT;
+        return !flood.name().startsWith("SNAPSHOT");
       }
       if (text.contains("has not listed")) {
-        return !flood.kind().operation().equals(kind.operation());
+        return !flood.name().matches("(WATCH|FEED) .*");
       }
       return !text.contains("problem:busy")
           && Stream.of("unknown", "no-leader", "in-transaction", "timed out")
@@ -187,6 +224,9 @@ class FloodProcessTest {
       assertTrue(write(cluster, noisy, writer, 1, 1).body().contains("idempotency-table-full"));
       assertEquals(200, write(cluster, noisy, 0, 1, 512).status(), "a retry");
       assertEquals(200, write(cluster, noisy, 0, 2, 512).status(), "a known writer");
+      assertEquals(200, write(cluster, noisy, writer - 1, 1, 1).status(), "a small retry");
+      assertEquals(
+          503, write(cluster, noisy, writer - 1, 1, 8).status(), "another write with its number");
       for (int i = 0; i < 100; i++) {
         assertEquals(200, write(cluster, quiet, ++writer, 1, 8).status());
       }
@@ -235,7 +275,8 @@ class FloodProcessTest {
         0,
         "PUT",
         "/admin/users/" + user,
-        "{\"grants\":[%s,%s]}".formatted(grant.formatted("default"), grant.formatted("other")));
+        "{\"admin\":\"view\",\"grants\":[%s,%s]}"
+            .formatted(grant.formatted("default"), grant.formatted("other")));
     return cluster.admin(0, "POST", "/admin/users/" + user + "/tokens").path("token").asText();
   }
 }

@@ -113,6 +113,9 @@ record HttpExchange(ServerRequest request, ServerResponse response, TrackedConne
    * unread bytes is reset, and the client may then lose the response. This may take minutes.
    */
   void discardBody() {
+    if (!connection.discardsBody()) {
+      throw new CloseConnectionException("the node is too busy to read a refused body");
+    }
     if (!closesConnection()
         || !request.content().hasEntity()
         || request.content().consumed()

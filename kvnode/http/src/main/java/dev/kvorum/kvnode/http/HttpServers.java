@@ -58,9 +58,7 @@ public final class HttpServers implements AutoCloseable {
       NodeControl node,
       ClusterControl cluster,
       Metrics metrics) {
-    var servers =
-        new HttpServers(
-            new PortServices(options, store, node, cluster, metrics, options.heap()::holdings));
+    var servers = new HttpServers(new PortServices(options, store, node, cluster, metrics));
     try {
       servers.open(options, metrics);
       return servers;

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.http;
 
-import dev.kvorum.kvnode.access.Tenant;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.http.PathRoutes.Route;
 import dev.kvorum.kvnode.http.admin.AdminService;
@@ -28,14 +27,13 @@ import dev.kvorum.kvnode.http.metrics.MetricsService;
 import dev.kvorum.kvnode.http.usage.Accounting;
 import dev.kvorum.kvnode.http.usage.NodeUsage;
 import dev.kvorum.kvnode.http.usage.RateLimiter;
+import dev.kvorum.kvnode.http.usage.UserThrottle;
 import dev.kvorum.kvnode.http.usage.WriteLog;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 
 /**
  * The services on each of a node's ports. Only {@code /health}, {@code /metrics}, {@code
@@ -67,9 +65,9 @@ final class PortServices {
   private final Listener.Resources clientResources;
   private final Service keys;
   private final Service watches;
-  private final Service openApi = new OpenApiService();
-  private final Service console = new ConsoleService(ConsoleFiles::bundled);
-  private final AdminService admin;
+  private final Service openApi;
+  private final Service console;
+  private final Gate.Guarded admin;
   private final Service metricsService;
   private final HealthService clientHealth;
   private final HealthService adminHealth;
@@ -79,22 +77,22 @@ final class PortServices {
       KeyValueStore store,
       NodeControl node,
       ClusterControl cluster,
-      Metrics metrics,
-      Supplier<Map<Tenant, Map<String, Long>>> holdings) {
+      Metrics metrics) {
     security = options.security();
     var authenticator =
         new Authenticator(cluster::state, security.certificates(), InstantSource.system());
     gate = new Gate(security.access(), authenticator, audit, metrics);
     clientResources = Listener.Resources.of(options, RequestMemory::ofClients);
     Clock clock = cluster.overview().clock();
-    var usage = new NodeUsage(clock, cluster::state, holdings);
-    metrics.watchUsers(usage::totals);
+    var usage = new NodeUsage(clock, cluster::state, options.heap()::holdings);
+    var throttle = new UserThrottle();
+    metrics.watchUsers(usage::totals, throttle::throttledUsers);
     writeLog = new WriteLog(options.tracing().writeLog(), clock, metrics::writeLogDropped);
     // Users' refusals have a log of their own, whose kinds strangers can't use up.
     var filter =
         new UsageFilter(
             new Accounting(
-                usage, new RateLimiter(clock, cluster::state), writeLog, new AuditLog()));
+                usage, new RateLimiter(clock, cluster::state), throttle, writeLog, new AuditLog()));
     Gate.Guarded kv =
         KvService.of(
             new MeteredStore(store, metrics),
@@ -109,8 +107,10 @@ final class PortServices {
     var watch = new WatchService(store, options.heap(), draining::get, metrics);
     watches =
         new AwaitedRestore(cluster::state, gate.guard(filter.ofWatches(watch, draining::get)));
-    admin = new AdminService(node, cluster, options, audit, metrics, usage);
-    metricsService = new MetricsService(metrics);
+    admin = filter.ofAdmin(new AdminService(node, cluster, options, audit, metrics, usage));
+    metricsService = filter.ofPublic("/metrics", new MetricsService(metrics));
+    openApi = filter.ofPublic(OpenApiService.PATH, new OpenApiService());
+    console = filter.ofPublic(ConsoleService.PATH, new ConsoleService(ConsoleFiles::bundled));
     clientHealth = new HealthService(node, draining::get, HealthService.Detail.ADMIN_PORT_ONLY);
     adminHealth = new HealthService(node, draining::get, HealthService.Detail.INCLUDED);
   }

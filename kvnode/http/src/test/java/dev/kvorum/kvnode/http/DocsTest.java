@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -49,7 +50,7 @@ class DocsTest {
     Set<String> documented = rows(page, "^\\| `(kvorum_[a-z_]+)` \\|()");
     var metrics = new Metrics(new FakeNode(), new FakeCluster().control);
     metrics.watch(HeapBudget.ofThisJvm());
-    metrics.watchUsers(Map::of);
+    metrics.watchUsers(Map::of, List::of);
     metrics.watch(
         ClosedServers.CA.live(TlsSettings.Mode.REQUIRED, folder, ClosedServers.CA.issue()));
     String scrape;

@@ -74,6 +74,15 @@ public final class Problems {
         .with(HeaderValues.create(HeaderNames.ALLOW, allowed));
   }
 
+  /**
+   * The end of its type, such as {@code busy}. A batch may have thousands, so it parses no JSON.
+   */
+  public static String nameOf(HttpResponse.Whole problem) {
+    String body = new String(problem.body(), StandardCharsets.ISO_8859_1);
+    int end = body.indexOf("\",\"title\"");
+    return body.substring(body.lastIndexOf(':', end) + 1, end);
+  }
+
   public static byte[] body(Problem problem) {
     ObjectNode json = Json.object();
     json.put("type", problem.type().urn());

@@ -75,19 +75,20 @@ final class ClientStallTimer {
   }
 
   void begin() {
+    begin(clock.getAsLong() + left);
+  }
+
+  private void begin(long until) {
     idle = false;
     waitingSinceNanos = System.nanoTime() - waitedNanos;
-    deadline.set(clock.getAsLong() + left);
+    deadline.set(until);
   }
 
   /**
    * The wait is over and so many bytes have passed; throws if the client was given up meanwhile.
    */
   void end(int bytes) {
-    long until = deadline.getAndSet(NONE);
-    if (until == GIVEN_UP) {
-      throw new CloseConnectionException("the client stalled for too long");
-    }
+    long until = endWait();
     passedBytes += bytes;
     if (idle || passedBytes >= ENOUGH_BYTES) {
       reset();
@@ -95,6 +96,25 @@ final class ClientStallTimer {
       left = until - clock.getAsLong();
       waitedNanos = System.nanoTime() - waitingSinceNanos;
     }
+  }
+
+  /** The node itself lets the response wait. That makes the client slow, but never stalled. */
+  void beginPause() {
+    begin(Long.MAX_VALUE);
+  }
+
+  /** Throws if the client was given up meanwhile. */
+  void endPause() {
+    endWait();
+    waitedNanos = System.nanoTime() - waitingSinceNanos;
+  }
+
+  private long endWait() {
+    long until = deadline.getAndSet(NONE);
+    if (until == GIVEN_UP) {
+      throw new CloseConnectionException("the client stalled for too long");
+    }
+    return until;
   }
 
   /** Returns true once, for a wait that has expired; the connection is then to be closed. */

@@ -139,7 +139,8 @@ public final class ConnectionMemory {
       boolean hasPlenty =
           lasting.availablePermits() >= lastingMax / 16
               && account.freeBytes() >= account.guaranteedBytes() / 4;
-      return isLasting() && (hasPlenty || held.isOutweighed(tenant));
+      return isLasting()
+          && (hasPlenty || held.ofUser(tenant.user()) <= spareMax / 4 || held.isOutweighed(tenant));
     }
 
     /** Whether there is room for a request line and headers of this size. */

@@ -5,13 +5,13 @@ import dev.kvorum.kvnode.fair.Places;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.http.common.AnswerMemory;
 import dev.kvorum.kvnode.http.common.HeapProblems;
+import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.watch.ChangeStream;
 import io.helidon.common.concurrency.limits.Limit;
 import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.spi.ServerConnection;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +58,6 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
 
   private final Requester withoutTenant = new Requester(Requester.NODE.tenant(), this);
   private volatile boolean isCutOff;
-  private final AtomicBoolean isPaused = new AtomicBoolean();
 
   // Those of the current request; for the connection's thread.
   private Requester requester = withoutTenant;
@@ -66,6 +65,7 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
   private @Nullable AnswerMemory answerMemory;
   private Places.@Nullable Taken requestPlace;
   private @Nullable ChangeStream watch;
+  private boolean discardsBody = true;
 
   /**
    * @param requests the bytes that {@code http} reads
@@ -166,7 +166,8 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
     return Objects.requireNonNull(answerMemory);
   }
 
-  boolean isLasting() {
+  /** If not, it has a spare place, which other connections wait for. */
+  public boolean isLasting() {
     return place.isLasting();
   }
 
@@ -185,13 +186,13 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
   }
 
   /**
-   * Waits for the rate limit. The watch holds its page meanwhile, so it counts as a slow client.
+   * Slows a response down. It holds its memory meanwhile, so a long pause makes it a slow client.
    */
-  public void pauseWatch(Duration time) throws InterruptedException {
-    isPaused.set(true);
-    Thread.sleep(time);
-    if (!isPaused.getAndSet(false)) {
-      throw new CloseConnectionException("another user needs the memory of this watch");
+  public void pause(Duration time) {
+    if (time.isPositive()) {
+      wait.beginPause();
+      Clock.SYSTEM.sleepNanos(this, time.toNanos());
+      wait.endPause();
     }
   }
 
@@ -203,6 +204,16 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
   /** Whether the current response is to carry {@code Connection: close}. */
   public boolean closesNext() {
     return owner.draining() || !isLasting() || state.get() == State.LAST;
+  }
+
+  /** The connection ends after the response, and doesn't read the request's body. */
+  public void closeWithoutBody() {
+    discardsBody = false;
+    close(false);
+  }
+
+  public boolean discardsBody() {
+    return discardsBody;
   }
 
   /** Comes after a response. */
@@ -251,7 +262,7 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
 
   @Override
   public boolean cutOffIfSlow() {
-    if (isPaused.getAndSet(false) || wait.giveUpIfSlow()) {
+    if (wait.giveUpIfSlow()) {
       isCutOff = true;
       owner.slowClientCutOff();
       http.close(true);

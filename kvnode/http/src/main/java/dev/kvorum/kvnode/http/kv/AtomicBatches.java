@@ -104,18 +104,19 @@ final class AtomicBatches {
         return refusal.get();
       }
       Outcome outcome = commit(keyspace, transaction, deadlineNanos);
-      RequestUsage.current().transactionEnded(transaction, outcome);
+      List<HttpResponse.Whole> responses = responses(transaction.operations(), outcome);
+      RequestUsage.current().transactionEnded(transaction, responses);
       if (!(outcome instanceof Outcome.OfTransaction judged)) {
         return notJudged(outcome, transaction, body);
       }
       if (judged instanceof Outcome.Committed
           && transaction.operationCount() <= WHOLE_LINES_MAX
           && !transaction.hasReads()) {
-        return whole(lines(transaction.operations(), judged, format, () -> {}));
+        return whole(lines(responses, judged, format, () -> {}));
       }
       isStreamed = memory.tryKeep(judged);
       return isStreamed
-          ? lines(transaction.operations(), judged, format, memory::close)
+          ? lines(responses, judged, format, memory::close)
           : OutcomeResponses.of(
               judged instanceof Outcome.Committed && !transaction.isReadOnly()
                   ? new Outcome.Unknown()
@@ -133,6 +134,17 @@ final class AtomicBatches {
     } catch (RuntimeException | Error e) {
       throw new UnknownOutcomeException(e);
     }
+  }
+
+  private static List<HttpResponse.Whole> responses(
+      List<Transaction.Op> operations, Outcome outcome) {
+    List<HttpResponse.Whole> responses = new ArrayList<>(operations.size());
+    for (int i = 0; i < operations.size(); i++) {
+      Outcome own =
+          outcome instanceof Outcome.OfTransaction judged ? judged.operations().get(i) : outcome;
+      responses.add(OutcomeResponses.ofOperation(own, operations.get(i)));
+    }
+    return responses;
   }
 
   private static HttpResponse notJudged(Outcome outcome, Transaction transaction, BatchBody body) {
@@ -160,7 +172,7 @@ final class AtomicBatches {
   }
 
   private static HttpResponse.Streamed lines(
-      List<Transaction.Op> operations,
+      List<HttpResponse.Whole> responses,
       Outcome.OfTransaction judged,
       LineFormat format,
       Runnable written) {
@@ -172,9 +184,8 @@ final class AtomicBatches {
         out -> {
           try {
             var lines = new BatchResponses(out, format);
-            for (int i = 0; i < operations.size(); i++) {
-              lines.write(
-                  OutcomeResponses.ofOperation(judged.operations().get(i), operations.get(i)));
+            for (HttpResponse.Whole response : responses) {
+              lines.write(response);
             }
             lines.end();
           } finally {

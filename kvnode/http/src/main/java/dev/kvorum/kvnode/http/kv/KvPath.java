@@ -66,23 +66,25 @@ public sealed interface KvPath {
     return RoutesService.isNamedIn(prologue) ? RequestKind.OTHER : RequestKind.SCAN;
   }
 
+  /** The first segment of the path after a root; empty if there is none. */
+  static String keyspaceBelow(HttpPrologue prologue, String root) {
+    String path = prologue.uriPath().rawPath();
+    int slash = path.indexOf('/', root.length());
+    return path.startsWith(root)
+        ? path.substring(root.length(), slash < 0 ? path.length() : slash)
+        : "";
+  }
+
   static KvPath parse(HttpPrologue prologue) {
+    String keyspace = keyspaceBelow(prologue, ROOT);
+    if (keyspace.isEmpty()) {
+      return new Unknown();
+    }
     String rawPath = prologue.uriPath().rawPath();
-    if (!rawPath.startsWith(ROOT)) {
-      return new Unknown();
-    }
-    int slash = rawPath.indexOf('/', ROOT.length());
-    if (slash == ROOT.length() || rawPath.length() == ROOT.length()) {
-      return new Unknown();
-    }
-    if (slash < 0) {
-      return new Keyspace(rawPath.substring(ROOT.length()));
-    }
-    if (slash == rawPath.length() - 1 && ScanParameters.arePresentIn(prologue)) {
-      return new Keyspace(rawPath.substring(ROOT.length(), slash));
-    }
-    return new Key(
-        rawPath.substring(ROOT.length(), slash),
-        Percent.decode(rawPath, slash + 1, ProblemType.BAD_KEY));
+    int keyStart = ROOT.length() + keyspace.length() + 1;
+    return keyStart > rawPath.length()
+            || (keyStart == rawPath.length() && ScanParameters.arePresentIn(prologue))
+        ? new Keyspace(keyspace)
+        : new Key(keyspace, Percent.decode(rawPath, keyStart, ProblemType.BAD_KEY));
   }
 }

@@ -2,23 +2,28 @@ package dev.kvorum.kvnode.http.kv;
 
 import dev.kvorum.kvnode.http.auth.Gate;
 import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.common.Service;
 import dev.kvorum.kvnode.http.connection.TrackedConnection;
 import dev.kvorum.kvnode.http.usage.Accounting;
 import dev.kvorum.kvnode.http.usage.PacedOutput;
 import dev.kvorum.kvnode.http.usage.RequestUsage;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.Status;
-import io.helidon.webserver.http.ServerRequest;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Gives each request for keys, and each watch, its {@link RequestUsage}. */
+/**
+ * Gives each request for keys, and each watch, its {@link RequestUsage}. Others only pass the
+ * throttle.
+ */
 public record UsageFilter(Accounting accounting) {
   public Gate.Guarded ofKeys(Gate.Guarded service) {
     return (request, caller) -> {
-      var usage = new RequestUsage(accounting, request, caller, keyspace(request, KvPath.ROOT));
+      var usage =
+          new RequestUsage(
+              accounting, request, caller, KvPath.keyspaceBelow(request.prologue(), KvPath.ROOT));
       Supplier<HttpResponse> answer = () -> service.answer(request, caller);
       HttpResponse response =
           usage.answer(KvPath.isRange(request.prologue()) ? () -> usage.asCurrent(answer) : answer);
@@ -36,7 +41,11 @@ public record UsageFilter(Accounting accounting) {
   public Gate.Guarded ofWatches(Gate.Guarded service, BooleanSupplier draining) {
     return (request, caller) -> {
       var usage =
-          new RequestUsage(accounting, request, caller, keyspace(request, WatchService.ROOT));
+          new RequestUsage(
+              accounting,
+              request,
+              caller,
+              KvPath.keyspaceBelow(request.prologue(), WatchService.ROOT));
       HttpResponse response =
           usage.answer(
               () ->
@@ -54,22 +63,27 @@ public record UsageFilter(Accounting accounting) {
     };
   }
 
+  /** Changes and backups never wait. */
+  public Gate.Guarded ofAdmin(Gate.Guarded service) {
+    return (request, caller) ->
+        request.prologue().method().text().equals("GET")
+                && !request.prologue().uriPath().rawPath().startsWith("/admin/cuts/")
+            ? accounting.throttle().report(caller.name(), () -> service.answer(request, caller))
+            : service.answer(request, caller);
+  }
+
+  /** For a service that knows no users. It counts as one. */
+  public Service ofPublic(String path, Service service) {
+    return request -> accounting.throttle().report(path, () -> service.answer(request));
+  }
+
   private static HttpResponse paced(HttpResponse response, LongSupplier spareBytes) {
     return response instanceof HttpResponse.Streamed(var status, var headers, var body)
         ? new HttpResponse.Streamed(
             status,
             headers,
             out ->
-                body.writeTo(
-                    new PacedOutput(out, spareBytes, TrackedConnection.current()::pauseWatch)))
+                body.writeTo(new PacedOutput(out, spareBytes, TrackedConnection.current()::pause)))
         : response;
-  }
-
-  private static String keyspace(ServerRequest request, String root) {
-    String path = request.prologue().uriPath().rawPath();
-    int slash = path.indexOf('/', root.length());
-    return path.startsWith(root)
-        ? path.substring(root.length(), slash < 0 ? path.length() : slash)
-        : "";
   }
 }

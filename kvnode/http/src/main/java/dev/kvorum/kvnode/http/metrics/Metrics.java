@@ -216,8 +216,9 @@ public final class Metrics {
     new CertificateCollector(certificates).register(registry);
   }
 
-  public void watchUsers(Supplier<Map<String, TopInfo.Counts>> totals) {
-    new UserCollector(totals).register(registry);
+  public void watchUsers(
+      Supplier<Map<String, TopInfo.Counts>> totals, Supplier<List<String>> throttled) {
+    new UserCollector(totals, throttled).register(registry);
   }
 
   public void watch(HeapBudget heap) {

@@ -4,4 +4,8 @@ import dev.kvorum.kvnode.http.common.AuditLog;
 
 /** Where the requests of a node are counted, limited and logged. */
 public record Accounting(
-    NodeUsage usage, RateLimiter limiter, WriteLog writes, AuditLog refusals) {}
+    NodeUsage usage,
+    RateLimiter limiter,
+    UserThrottle throttle,
+    WriteLog writes,
+    AuditLog refusals) {}

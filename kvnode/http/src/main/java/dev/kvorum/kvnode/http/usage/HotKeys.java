@@ -16,14 +16,11 @@ final class HotKeys {
   private static final int STRIPE_BITS = 4;
   private static final int STRIPE_KEYS = 8;
 
-  /** So many bytes weigh as much as a request. */
-  private static final int BYTES_PER_REQUEST = 4096;
-
   private final Stripe[] stripes =
       Stream.generate(Stripe::new).limit(1 << STRIPE_BITS).toArray(Stripe[]::new);
 
   static long weight(Counts counts) {
-    return counts.requests() + counts.bytes() / BYTES_PER_REQUEST;
+    return counts.requests() + counts.bytes() / UserLoad.REQUEST_BYTES;
   }
 
   /** Keeps the array of the key. */

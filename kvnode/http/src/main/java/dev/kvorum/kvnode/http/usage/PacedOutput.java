@@ -2,24 +2,19 @@ package dev.kvorum.kvnode.http.usage;
 
 import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** Slows a stream down to a limit, as a slow network would. */
 public final class PacedOutput extends FilterOutputStream {
   private static final Duration PAUSE = Duration.ofMillis(250);
 
-  /** Sleeps. */
-  public interface Pause {
-    void of(Duration time) throws InterruptedException;
-  }
-
   private final LongSupplier spareBytes;
-  private final Pause pause;
+  private final Consumer<Duration> pause;
 
-  public PacedOutput(OutputStream out, LongSupplier spareBytes, Pause pause) {
+  public PacedOutput(OutputStream out, LongSupplier spareBytes, Consumer<Duration> pause) {
     super(out);
     this.pause = pause;
     this.spareBytes = spareBytes;
@@ -34,17 +29,8 @@ public final class PacedOutput extends FilterOutputStream {
       written += piece;
       if (written < length) {
         out.flush();
-        pause();
+        pause.accept(PAUSE);
       }
-    }
-  }
-
-  private void pause() throws InterruptedIOException {
-    try {
-      pause.of(PAUSE);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the connection is closed");
     }
   }
 }

@@ -10,24 +10,30 @@ import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
+import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.ThrownResponses;
+import dev.kvorum.kvnode.http.connection.TrackedConnection;
 import dev.kvorum.kvnode.http.metrics.RequestKind;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
-import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import io.helidon.http.Header;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /** Counts, charges and logs what one request does. Its lines may end on any thread. */
 public final class RequestUsage {
   private static final ScopedValue<RequestUsage> CURRENT = ScopedValue.newInstance();
   private static final int FORBIDDEN = 403;
+
+  /** A response of a throttled user pauses after so much load. */
+  private static final int SLICE_BYTES = 64 << 10;
 
   private final Accounting node;
   private final ServerRequest request;
@@ -39,6 +45,7 @@ public final class RequestUsage {
   private final String limitedUser;
 
   private final AtomicBoolean hasLines = new AtomicBoolean();
+  private final AtomicLong loadSincePause = new AtomicLong();
 
   /** For the request's thread. */
   private long bodyBytes;
@@ -63,11 +70,17 @@ public final class RequestUsage {
     return ScopedValue.where(CURRENT, this).call(service::get);
   }
 
-  /** Answers with the service, or with 429. */
+  /** Answers with the service, unless the user is beyond its limits or its share. */
   public HttpResponse answer(Supplier<HttpResponse> service) {
     long declared = declaredBytes();
     Optional<HttpResponse> refusal = allowance().flatMap(allowance -> allowance.admit(declared));
-    HttpResponse response = refusal.isPresent() ? refusal.get() : admitted(service, declared);
+    HttpResponse response =
+        refusal.isPresent()
+            ? refusal.get()
+            : UserThrottle.answer(load(), declared, () -> admitted(service, declared));
+    if (declared > SLICE_BYTES && !request.content().consumed() && !load().mayDiscard(declared)) {
+      TrackedConnection.current().closeWithoutBody();
+    }
     // The lines of an atomic batch have counted its refusal.
     long refusals = hasLines.get() ? 0 : recordRefusal(response);
     node.usage().add(tenant, new Counts(1, bodyBytes + valueBytes(response), refusals));
@@ -87,16 +100,17 @@ public final class RequestUsage {
     recordKey(kind, key, valueBytes, response);
   }
 
-  public void transactionEnded(Transaction transaction, Outcome outcome) {
-    for (int i = 0; i < transaction.operations().size(); i++) {
+  /**
+   * @param responses one for each operation
+   */
+  public void transactionEnded(Transaction transaction, List<HttpResponse.Whole> responses) {
+    for (int i = 0; i < responses.size(); i++) {
       Transaction.Op operation = transaction.operations().get(i);
-      Outcome own =
-          outcome instanceof Outcome.OfTransaction judged ? judged.operations().get(i) : outcome;
       lineAnswered(
           operation instanceof Command.Write write ? RequestKind.of(write) : RequestKind.GET,
           operation.key(),
-          operation instanceof Command.Put put ? put.value().length : 0,
-          OutcomeResponses.ofOperation(own, operation));
+          operation.valueBytes(),
+          responses.get(i));
     }
   }
 
@@ -126,10 +140,12 @@ public final class RequestUsage {
   }
 
   private HttpResponse admitted(Supplier<HttpResponse> service, long declaredBytes) {
+
     bodyBytes = declaredBytes;
     if (request.headers().contains(HeaderNames.TRANSFER_ENCODING)) {
       request.streamFilter(in -> new CountedInput(in, this::chunkReceived));
     }
+
     HttpResponse response;
     try {
       response = service.get();
@@ -137,6 +153,7 @@ public final class RequestUsage {
       response = ThrownResponses.of(e, request);
     }
     charge(0, valueBytes(response));
+
     return keyspace.isPresent()
         ? OutcomeResponses.namingHistory(response, keyspace.get())
         : response;
@@ -163,10 +180,23 @@ public final class RequestUsage {
   private void streamed(int bytes) {
     charge(0, bytes);
     node.usage().add(tenant, new Counts(0, bytes, 0));
+    if (loadSincePause.get() >= SLICE_BYTES) {
+      loadSincePause.set(0);
+      TrackedConnection.current().pause(load().pause());
+    }
   }
 
   private void charge(long requests, long bytes) {
-    allowance().ifPresent(allowance -> allowance.take(requests, bytes));
+    long weight = requests * UserLoad.REQUEST_BYTES + bytes;
+    if (weight > 0) {
+      allowance().ifPresent(allowance -> allowance.take(requests, bytes));
+      load().charge(weight);
+      loadSincePause.addAndGet(weight);
+    }
+  }
+
+  private UserLoad load() {
+    return node.throttle().of(tenant.user());
   }
 
   /** Looked up each time, so that new limits reach a running watch. */
@@ -180,11 +210,11 @@ public final class RequestUsage {
     if (refusals > 0
         && response.status().code() != FORBIDDEN
         && response instanceof HttpResponse.Whole problem) {
-      String type = Json.parse(problem.body()).path("type").asText();
+
       node.refusals()
           .refused(
               "refused",
-              type.substring(type.lastIndexOf(':') + 1),
+              Problems.nameOf(problem),
               "user " + tenant.user() + " in keyspace " + tenant.keyspace(),
               request.remotePeer().address());
     }

@@ -1,0 +1,205 @@
+package dev.kvorum.kvnode.http.usage;
+
+import dev.kvorum.kvnode.http.common.ValueMemory;
+import dev.kvorum.kvnode.shard.replica.Clock;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * Measures the load of one user in bytes, and lets its requests wait while the {@link UserThrottle}
+ * limits it. Thread-safe.
+ */
+final class UserLoad {
+  static final double UNLIMITED = Double.POSITIVE_INFINITY;
+
+  /** A request weighs as much as so many bytes. */
+  static final int REQUEST_BYTES = 4 << 10;
+
+  /** Time in the node weighs, too: a count or a touch may read megabytes and send none. */
+  private static final int NANOS_PER_BYTE = 1_000;
+
+  /** But only with more requests at a time. Those of a quiet user are slow because of others. */
+  private static final int FEW_REQUESTS = 16;
+
+  private static final long WAIT_NANOS_MAX = ValueMemory.WAIT_MAX.toNanos();
+
+  /** Less than a request waits, so that the first in line gets its turn. */
+  private static final long DEBT_NANOS_MAX = WAIT_NANOS_MAX * 3 / 4;
+
+  /** A user may be ahead of its rate by this time, so small requests still go in groups. */
+  private static final long BURST_NANOS = Duration.ofMillis(5).toNanos();
+
+  /** Long responses pay for the rest while they are sent. */
+  private static final double EXPECTED_BYTES_MAX = 1 << 20;
+
+  /** Bodies are discarded at so many times the limit. */
+  private static final int DISCARD_FACTOR = 16;
+
+  private static final double NANOS_PER_SECOND = 1e9;
+  private static final double AVERAGING_SECONDS = 0.5;
+
+  private final Clock clock;
+  private final Semaphore firstInLine = new Semaphore(1, true);
+  private final AtomicLong bytesInPeriod = new AtomicLong();
+  private final AtomicLong requestsInPeriod = new AtomicLong();
+  private final AtomicInteger open = new AtomicInteger();
+  private volatile long lastUseNanos;
+  private volatile double limit = UNLIMITED;
+
+  private long periodStartNanos;
+  private double bytesPerSecond;
+  private double requestsPerSecond;
+
+  /** When the limit will have paid for all that was charged. */
+  private long paidNanos;
+
+  /** The same for the expected size of responses. Otherwise all reads begin before one has paid. */
+  private long expectedPaidNanos;
+
+  private long discardedNanos;
+  private long throttledUntilNanos;
+
+  UserLoad(Clock clock) {
+    this.clock = clock;
+    periodStartNanos = clock.nanos();
+    lastUseNanos = periodStartNanos;
+    paidNanos = periodStartNanos;
+    expectedPaidNanos = periodStartNanos;
+    discardedNanos = periodStartNanos;
+    throttledUntilNanos = periodStartNanos;
+  }
+
+  /** Serves a request when it is its turn; empty if that takes too long. */
+  <T> Optional<T> serve(long bodyBytes, boolean mayWait, Supplier<T> service) {
+    open.incrementAndGet();
+    try {
+      if (!admit(bodyBytes, mayWait)) {
+        return Optional.empty();
+      }
+      long began = clock.nanos();
+      T response = service.get();
+      if (open.get() > FEW_REQUESTS) {
+        charge((clock.nanos() - began) / NANOS_PER_BYTE);
+      }
+      return Optional.of(response);
+    } finally {
+      open.decrementAndGet();
+    }
+  }
+
+  private boolean admit(long bodyBytes, boolean mayWait) {
+    if (!isThrottled() || (firstInLine.availablePermits() > 0 && nanosUntilNextRequest() == 0)) {
+      begin(bodyBytes);
+      return true;
+    }
+    try {
+      if (!mayWait || !firstInLine.tryAcquire(WAIT_NANOS_MAX, TimeUnit.NANOSECONDS)) {
+        return false;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+    try {
+      clock.sleepNanos(this, nanosUntilNextRequest());
+      begin(bodyBytes);
+      return true;
+    } finally {
+      firstInLine.release();
+    }
+  }
+
+  private void begin(long bodyBytes) {
+    requestsInPeriod.incrementAndGet();
+    charge(REQUEST_BYTES + bodyBytes);
+    if (isThrottled()) {
+      expectResponse();
+    }
+  }
+
+  private synchronized void expectResponse() {
+    double bytes = Math.min(EXPECTED_BYTES_MAX, bytesPerSecond / Math.max(1, requestsPerSecond));
+    expectedPaidNanos = plus(expectedPaidNanos, bytes);
+  }
+
+  void charge(long bytes) {
+    lastUseNanos = clock.nanos();
+    bytesInPeriod.addAndGet(bytes);
+    if (isThrottled()) {
+      synchronized (this) {
+        paidNanos = plus(paidNanos, (double) bytes);
+      }
+    }
+  }
+
+  private long plus(long untilNanos, double bytes) {
+    long now = clock.nanos();
+    long debtNanos =
+        Math.max(-BURST_NANOS, untilNanos - now) + (long) (NANOS_PER_SECOND * bytes / limit);
+    return now + Math.min(debtNanos, DEBT_NANOS_MAX);
+  }
+
+  private synchronized long nanosUntilNextRequest() {
+    return Math.max(nanosUntil(paidNanos), nanosUntil(expectedPaidNanos));
+  }
+
+  /** How long a response has to pause now. */
+  synchronized Duration pause() {
+    return Duration.ofNanos(nanosUntil(paidNanos));
+  }
+
+  /** Whether the body of a refused request may be read. Otherwise refusals overload the node. */
+  synchronized boolean mayDiscard(long bodyBytes) {
+    if (discardedNanos - clock.nanos() > DEBT_NANOS_MAX / 2) {
+      return false;
+    }
+    discardedNanos = plus(discardedNanos, (double) bodyBytes / DISCARD_FACTOR);
+    return true;
+  }
+
+  private long nanosUntil(long dueNanos) {
+    long nanos = dueNanos - clock.nanos();
+    if (nanos <= BURST_NANOS) {
+      return 0;
+    }
+    throttledUntilNanos = clock.nanos() + WAIT_NANOS_MAX;
+    return nanos;
+  }
+
+  boolean isThrottled() {
+    return limit != UNLIMITED;
+  }
+
+  /** A user gets no limit if it is far below it, and has not waited lately. */
+  synchronized void limitTo(double rate) {
+    boolean isHeavy = 2 * bytesPerSecond > rate;
+    limit = isHeavy || clock.nanos() - throttledUntilNanos < 0 ? rate : UNLIMITED;
+  }
+
+  /** Adds the time since the last call to the averages. */
+  synchronized void endPeriod() {
+    long now = clock.nanos();
+    double seconds = Math.max(1, now - periodStartNanos) / NANOS_PER_SECOND;
+    double weight = 1 - Math.exp(-seconds / AVERAGING_SECONDS);
+    bytesPerSecond += weight * (bytesInPeriod.getAndSet(0) / seconds - bytesPerSecond);
+    requestsPerSecond += weight * (requestsInPeriod.getAndSet(0) / seconds - requestsPerSecond);
+    periodStartNanos = now;
+  }
+
+  synchronized double bytesPerSecond() {
+    return bytesPerSecond;
+  }
+
+  long bytesInPeriod() {
+    return bytesInPeriod.get();
+  }
+
+  long idleNanos() {
+    return clock.nanos() - lastUseNanos;
+  }
+}

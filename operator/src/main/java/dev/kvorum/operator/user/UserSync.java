@@ -83,7 +83,7 @@ final class UserSync {
         restored.isPresent() && !hasOperatorToken(written.value())
             ? restore(restored.get(), written, secret)
             : settleTokens(written, secret);
-    return failure.orElse(state);
+    return state.tokenId().isEmpty() ? state : failure.orElse(state);
   }
 
   /** Returns the state if that fails. */

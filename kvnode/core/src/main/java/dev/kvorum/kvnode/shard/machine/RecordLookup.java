@@ -15,13 +15,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Asks a shard which writes of a request it would answer from a record. */
+/**
+ * Asks a shard which writes of a request need no room: repeats, and those that replace a record as
+ * large.
+ */
 public final class RecordLookup {
   private final int hash;
   private final RequestId id;
+  private final int operations;
   private final List<WriteDigest> writes;
 
-  private RecordLookup(int hash, RequestId id, List<WriteDigest> writes) {
+  private RecordLookup(int hash, RequestId id, int operations, List<WriteDigest> writes) {
+    this.operations = operations;
     this.hash = hash;
     this.id = id;
     this.writes = writes;
@@ -34,6 +39,7 @@ public final class RecordLookup {
     return new RecordLookup(
         command.hash(),
         command.requestId().orElseThrow(),
+        WriterRecord.operationsOf(writes),
         writes.stream().map(new WriteDigest.Hasher()::of).toList());
   }
 
@@ -61,20 +67,21 @@ public final class RecordLookup {
         Optional<WriterRecord> record =
             engine.get(EngineKeys.writer(own.from(), writer)).map(WriterRecord::decode);
         for (int i = 0; record.isPresent() && i < writes.size(); i++) {
-          found.set(i, answers(record.get(), sequence, writes.get(i)));
+          found.set(i, fits(record.get(), sequence, writes.get(i)));
         }
       }
     }
     return found;
   }
 
-  private static boolean answers(WriterRecord record, long sequence, WriteDigest write) {
-    return record.sequence() > sequence
-        || (record.sequence() == sequence && record.outcomeOf(write).isPresent());
+  private boolean fits(WriterRecord record, long sequence, WriteDigest write) {
+    return record.sequence() == sequence
+        ? record.outcomeOf(write).isPresent()
+        : record.sequence() > sequence || operations <= record.operations();
   }
 
   public void encode(WireBuffer out) {
-    out.u32(hash).raw(RequestIdCodec.encode(Optional.of(id))).u32(writes.size());
+    out.u32(hash).raw(RequestIdCodec.encode(Optional.of(id))).u32(operations).u32(writes.size());
     writes.forEach(write -> out.u64(write.high()).u64(write.low()));
   }
 
@@ -83,6 +90,7 @@ public final class RecordLookup {
         in.getInt(),
         RequestIdCodec.decode(in)
             .orElseThrow(() -> new IllegalArgumentException("a lookup without a request id")),
+        in.getInt(),
         WireBuffer.list(in, each -> new WriteDigest(each.getLong(), each.getLong())));
   }
 }

@@ -50,7 +50,7 @@ public record WriterRecord(long sequence, long stampMillis, List<AppliedWrite> w
         && operations() + operationsOf(added) <= Transaction.OPERATIONS_MAX;
   }
 
-  private int operations() {
+  int operations() {
     int count = 0;
     for (AppliedWrite write : writes) {
       count +=

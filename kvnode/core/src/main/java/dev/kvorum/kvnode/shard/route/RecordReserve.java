@@ -31,7 +31,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,9 +81,13 @@ public final class RecordReserve {
     if (!isCounted(command)) {
       return send.get();
     }
-    return sendIfRoom(keyspace, command, command.operationCount(), () -> List.of(send.get()))
-        .map(List::getFirst)
-        .orElseGet(() -> recorded(keyspace, command, deadlineNanos).get(0) ? send.get() : FULL);
+    return sendCounted(
+            keyspace,
+            command,
+            command.operationCount(),
+            deadlineNanos,
+            allowed -> List.of(allowed.test(0) ? send.get() : FULL))
+        .getFirst();
   }
 
   public List<Outcome.OfWrite> writeGroup(
@@ -92,24 +98,25 @@ public final class RecordReserve {
     if (!isCounted(group)) {
       return send.apply(group);
     }
-    return sendIfRoom(keyspace, group, group.writes().size(), () -> send.apply(group))
-        .orElseGet(() -> sendOnly(recorded(keyspace, group, deadlineNanos), group, send));
-  }
-
-  /** Asks the shard, as the first try may have gone through another node. */
-  private BitSet recorded(String keyspace, Command command, long deadlineNanos) {
-    return router.recordedWrites(keyspace, RecordLookup.of(command), deadlineNanos);
+    return sendCounted(
+        keyspace,
+        group,
+        group.writes().size(),
+        deadlineNanos,
+        allowed -> sendOnly(allowed, group, send));
   }
 
   private static List<Outcome.OfWrite> sendOnly(
-      BitSet repeats, WriteGroup group, Function<WriteGroup, List<Outcome.OfWrite>> send) {
+      IntPredicate allowed, WriteGroup group, Function<WriteGroup, List<Outcome.OfWrite>> send) {
     List<Outcome.OfWrite> outcomes =
         new ArrayList<>(Collections.nCopies(group.writes().size(), FULL));
-    if (!repeats.isEmpty()) {
+    int[] positions = IntStream.range(0, outcomes.size()).filter(allowed).toArray();
+    if (positions.length > 0) {
       var some =
-          new WriteGroup(repeats.stream().mapToObj(group.writes()::get).toList(), group.writer());
+          new WriteGroup(
+              IntStream.of(positions).mapToObj(group.writes()::get).toList(), group.writer());
       Iterator<Outcome.OfWrite> answers = send.apply(some).iterator();
-      repeats.stream().forEach(position -> outcomes.set(position, answers.next()));
+      IntStream.of(positions).forEach(position -> outcomes.set(position, answers.next()));
     }
     return outcomes;
   }
@@ -122,34 +129,47 @@ public final class RecordReserve {
         && !Requester.current().tenant().user().equals(Principal.ANONYMOUS.name());
   }
 
-  private Optional<List<Outcome.OfWrite>> sendIfRoom(
-      String keyspace, Command command, int operations, Supplier<List<Outcome.OfWrite>> send) {
+  /**
+   * @param send gets the positions of the writes that may go
+   */
+  private List<Outcome.OfWrite> sendCounted(
+      String keyspace,
+      Command command,
+      int operations,
+      long deadlineNanos,
+      Function<IntPredicate, List<Outcome.OfWrite>> send) {
     Optional<ShardDescriptor> shard = map.locate(keyspace, command.hash());
     if (shard.isEmpty()) {
-      return Optional.of(send.get());
+      return send.apply(_ -> true);
     }
     RequestId id = command.requestId().orElseThrow();
     RecentRequestIds ids = Objects.requireNonNullElseGet(recent, this::makeRecent);
     long minute = minuteOf(clock.nanos());
     RecentRequestIds.Growth growth = ids.begin(shard.get().id(), id, operations, minute);
     if (growth.operations() == 0) {
-      return Optional.of(send.get());
+      return send.apply(_ -> true);
     }
     Tenant tenant = Requester.current().tenant();
     long bytes =
         RecordSizes.bytes(id, growth.operations())
             - (growth.isNew() ? 0 : RecordSizes.bytes(id, 0));
     if (!tryBegin(tenant, shard.get(), bytes)) {
-      return Optional.empty();
+      // The first try may have gone through another node.
+      BitSet recorded = router.recordedWrites(keyspace, RecordLookup.of(command), deadlineNanos);
+      int writes = command instanceof WriteGroup ? operations : 1;
+      if (!growth.isNew() || recorded.cardinality() < writes) {
+        return send.apply(recorded::get);
+      }
+      begin(tenant, bytes); // a writer that stays is counted again
     }
     long keptBytes = 0;
     try {
-      List<Outcome.OfWrite> outcomes = send.get();
+      List<Outcome.OfWrite> outcomes = send.apply(_ -> true);
       if (!outcomes.stream().allMatch(Outcome.Refusal.class::isInstance)) {
         ids.grow(shard.get().id(), id, growth, minute);
         keptBytes = bytes;
       }
-      return Optional.of(outcomes);
+      return outcomes;
     } finally {
       end(tenant, bytes, keptBytes);
     }
@@ -164,9 +184,13 @@ public final class RecordReserve {
         && !held.isUserOutweighed(tenant.user())) {
       return false;
     }
+    begin(tenant, bytes);
+    return true;
+  }
+
+  private synchronized void begin(Tenant tenant, long bytes) {
     pendingBytes += bytes;
     held.add(tenant, bytes);
-    return true;
   }
 
   private synchronized void end(Tenant tenant, long bytes, long keptBytes) {

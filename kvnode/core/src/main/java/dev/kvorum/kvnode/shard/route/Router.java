@@ -171,7 +171,9 @@ public final class Router implements KeyValueStore {
     return isClosed(keyspace, outcome) ? new Outcome.KeyspaceNotReady() : outcome;
   }
 
-  /** The positions of the writes that have a record; none if the shard doesn't answer. */
+  /**
+   * The positions of the writes that need no room for a record; none if the shard doesn't answer.
+   */
   public BitSet recordedWrites(String keyspace, RecordLookup lookup, long deadlineNanos) {
     var request =
         new ReadRequest(

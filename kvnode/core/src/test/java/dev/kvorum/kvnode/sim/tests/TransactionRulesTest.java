@@ -217,13 +217,21 @@ class TransactionRulesTest {
     cluster.pass(10_000);
     for (RequestId id :
         List.of(
-            new IdempotencyKey(bytes("id")), ScriptedLog.writer(1, 1), ScriptedLog.writer(1, 2))) {
+            new IdempotencyKey(bytes("id")), ScriptedLog.writer(1, 1), ScriptedLog.writer(2, 2))) {
       var write = new Transaction(putAll("x").operations(), Optional.of(id));
       assertEquals(List.of(false, false, false), findRecord(write));
       assertInstanceOf(
           Outcome.Committed.class,
           briefly((store, deadline) -> store.write("alone", write, deadline)));
       assertEquals(List.of(true, true, true), findRecord(write));
+    }
+    for (int sequence = 1; sequence <= 3; sequence++) {
+      var other =
+          new Transaction(putAll("y").operations(), Optional.of(ScriptedLog.writer(2, sequence)));
+      assertEquals(
+          Collections.nCopies(3, sequence != 2),
+          findRecord(other),
+          "only the same number adds to a record");
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The query parameters of one request: each at most once, and only those that its operation knows.
@@ -33,6 +34,14 @@ public final class QueryParameters {
 
   public static QueryParameters of(HttpPrologue prologue, Set<String> known) {
     return prologue.hasQuery() ? parse(prologue.query().rawValue(), known) : NONE;
+  }
+
+  /** The encoded value of one parameter, however malformed the query is. */
+  public static Optional<String> peek(HttpPrologue prologue, String name) {
+    return Stream.of(prologue.query().rawValue().split("&"))
+        .filter(pair -> pair.startsWith(name + "="))
+        .findFirst()
+        .map(pair -> pair.substring(name.length() + 1));
   }
 
   static QueryParameters parse(String raw, Set<String> known) {

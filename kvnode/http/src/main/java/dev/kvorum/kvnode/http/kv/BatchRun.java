@@ -254,6 +254,9 @@ public final class BatchRun {
   }
 
   private void writeAnswers(BatchResponses responses, Metrics metrics) throws IOException {
+    if (isOver()) {
+      usage.endPauses();
+    }
     while (due < answers.length && (answers[due] != null || isTooLate(due))) {
       Ended answer = answers[due] == null ? answered(due, TIMED_OUT) : answers[due];
       metrics.lineAnswered(lines.get(due).kind(), answer.response().status().code());

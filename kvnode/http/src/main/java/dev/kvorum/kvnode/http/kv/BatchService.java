@@ -90,8 +90,8 @@ final class BatchService {
     }
     refuseIdempotencyKey(request);
     LineFormat format = LineFormat.of(queryParameters);
-    Duration max = limits.timeouts().requestMax();
-    Duration timeout = queryParameters.duration("timeout", max).orElse(max);
+    Duration timeout =
+        RequestOptions.timeout(queryParameters, limits, limits.timeouts().requestMax());
     Optional<WriterRequest> writer = RequestIds.writer(queryParameters);
     Optional<Outcome.Refusal> refusal = writer.flatMap(_ -> writers.refusal(keyspace));
     if (refusal.isPresent()) {

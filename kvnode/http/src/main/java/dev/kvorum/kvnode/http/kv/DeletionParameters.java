@@ -44,10 +44,7 @@ public record DeletionParameters(KeyRange rest, Duration timeout) {
             .map(cursor -> RangeParameters.continuing(asked, cursor, "repeat them exactly."))
             .orElse(asked);
     return new DeletionParameters(
-        rest.range(),
-        queryParameters
-            .duration("timeout", limits.timeouts().requestMax())
-            .orElse(TIMEOUT_DEFAULT));
+        rest.range(), RequestOptions.timeout(queryParameters, limits, TIMEOUT_DEFAULT));
   }
 
   private static KeyRange range(QueryParameters queryParameters, HttpLimits limits) {

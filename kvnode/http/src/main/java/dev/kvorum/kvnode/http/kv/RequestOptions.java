@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.http.kv;
 
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.QueryParameters;
+import dev.kvorum.kvnode.http.usage.UserThrottle;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import java.time.Duration;
@@ -24,9 +25,12 @@ final class RequestOptions {
 
   /** The request's own timeout, or the default. */
   static Duration timeout(QueryParameters queryParameters, HttpLimits limits) {
-    return queryParameters
-        .duration("timeout", limits.timeouts().requestMax())
-        .orElse(limits.timeouts().request());
+    return timeout(queryParameters, limits, limits.timeouts().request());
+  }
+
+  static Duration timeout(QueryParameters queryParameters, HttpLimits limits, Duration byDefault) {
+    return UserThrottle.restOf(
+        queryParameters.duration("timeout", limits.timeouts().requestMax()).orElse(byDefault));
   }
 
   /**

@@ -168,6 +168,7 @@ final class ScanService {
 
     void write(LineFormat format, OutputStream out) throws IOException {
       var lines = new ScanLines(format, parameters.projection(), out);
+      snapshot.ifPresent(_ -> RequestUsage.current().endPauses());
       lines.begin();
       Optional<KeyRange> more = Optional.of(rest);
       while (due.isPresent()) {

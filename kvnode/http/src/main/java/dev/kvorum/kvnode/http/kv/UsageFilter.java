@@ -7,9 +7,8 @@ import dev.kvorum.kvnode.http.connection.TrackedConnection;
 import dev.kvorum.kvnode.http.usage.Accounting;
 import dev.kvorum.kvnode.http.usage.PacedOutput;
 import dev.kvorum.kvnode.http.usage.RequestUsage;
-import io.helidon.http.HeaderNames;
+import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -52,29 +51,33 @@ public record UsageFilter(Accounting accounting) {
                   paced(
                       service.answer(request, caller),
                       () -> draining.getAsBoolean() ? Long.MAX_VALUE : usage.spareBytes()));
-      // A browser's EventSource gives up for good after a 429.
-      return response.status() == Status.TOO_MANY_REQUESTS_429
-              && request
-                  .headers()
-                  .first(HeaderNames.ACCEPT)
-                  .equals(Optional.of(EventWriter.MEDIA_TYPE))
-          ? EventWriter.again()
-          : response;
+      boolean isPassing =
+          response.status() == Status.TOO_MANY_REQUESTS_429
+              || response.status() == Status.SERVICE_UNAVAILABLE_503;
+      return isPassing && WatchService.isBrowser(request) ? again(response) : response;
     };
   }
 
-  /** Changes and backups never wait. */
+  /** Changes and the pages of backups never wait. */
   public Gate.Guarded ofAdmin(Gate.Guarded service) {
     return (request, caller) ->
         request.prologue().method().text().equals("GET")
                 && !request.prologue().uriPath().rawPath().startsWith("/admin/cuts/")
-            ? accounting.throttle().report(caller.name(), () -> service.answer(request, caller))
+            ? accounting
+                .throttle()
+                .report(caller.name(), request, () -> service.answer(request, caller))
             : service.answer(request, caller);
   }
 
   /** For a service that knows no users. It counts as one. */
   public Service ofPublic(String path, Service service) {
-    return request -> accounting.throttle().report(path, () -> service.answer(request));
+    return request -> accounting.throttle().report(path, request, () -> service.answer(request));
+  }
+
+  private static HttpResponse again(HttpResponse refusal) {
+    return refusal.headers().contains(HeaderValues.CONNECTION_CLOSE)
+        ? EventWriter.again().with(HeaderValues.CONNECTION_CLOSE)
+        : EventWriter.again();
   }
 
   private static HttpResponse paced(HttpResponse response, LongSupplier spareBytes) {

@@ -28,7 +28,6 @@ import dev.kvorum.kvnode.watch.Watches;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
-import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
 import java.io.IOException;
 import java.util.Locale;
@@ -106,8 +105,7 @@ public final class WatchService implements Gate.Guarded {
       return historyGone();
     }
     if (draining.getAsBoolean()) {
-      return refusal(
-          Problems.answer(ProblemType.NOT_READY, "This node stops: ask another one."), request);
+      return Problems.answer(ProblemType.NOT_READY, "This node stops: ask another one.");
     }
     TrackedConnection connection = TrackedConnection.current();
     connection.admit(caller.name(), keyspace);
@@ -157,7 +155,7 @@ public final class WatchService implements Gate.Guarded {
                       from.equals("start"),
                       new EventWriter(
                           out, changes, acceptsEvents(request), metrics::watchHistoryGone)));
-      case ChangesResult.Refused(Outcome.Refusal why) -> refusal(OutcomeResponses.of(why), request);
+      case ChangesResult.Refused(Outcome.Refusal why) -> OutcomeResponses.of(why);
       case ChangesResult.HistoryOff _ ->
           Problems.answer(
               ProblemType.HISTORY_OFF,
@@ -179,18 +177,12 @@ public final class WatchService implements Gate.Guarded {
             + " history, or of another keyspace.");
   }
 
-  private static HttpResponse refusal(HttpResponse.Whole problem, ServerRequest request) {
-    return isBrowser(request) && problem.status().code() == Status.SERVICE_UNAVAILABLE_503.code()
-        ? EventWriter.again()
-        : problem;
-  }
-
   /**
    * An {@code EventSource} gives up for good after any status but 200, without telling why. So in
-   * place of 503 and 410 it gets a stream that ends at once. A program that also accepts other
+   * place of 429, 503 and 410 it gets a stream that ends at once. A program that also accepts other
    * types gets the status.
    */
-  private static boolean isBrowser(ServerRequest request) {
+  static boolean isBrowser(ServerRequest request) {
     return request
         .headers()
         .first(HeaderNames.ACCEPT)
@@ -205,7 +197,7 @@ public final class WatchService implements Gate.Guarded {
 
   /** Closes the connection: otherwise refused watches keep the places that are left for others. */
   private static HttpResponse noRoom(Problem problem, ServerRequest request) {
-    return refusal(Problems.answer(problem), request).with(HeaderValues.CONNECTION_CLOSE);
+    return Problems.answer(problem).with(HeaderValues.CONNECTION_CLOSE);
   }
 
   private static WatchCursor cursor(String text) {

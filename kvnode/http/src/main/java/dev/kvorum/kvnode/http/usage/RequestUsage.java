@@ -50,6 +50,8 @@ public final class RequestUsage {
   /** For the request's thread. */
   private long bodyBytes;
 
+  private boolean mayPause = true;
+
   public RequestUsage(Accounting node, ServerRequest request, Caller caller, String keyspaceName) {
     this.node = node;
     this.request = request;
@@ -77,7 +79,8 @@ public final class RequestUsage {
     HttpResponse response =
         refusal.isPresent()
             ? refusal.get()
-            : UserThrottle.answer(load(), declared, () -> admitted(service, declared));
+            : UserThrottle.answer(load(), request, declared, () -> admitted(service, declared))
+                .orElseGet(() -> throttled(declared));
     if (declared > SLICE_BYTES && !request.content().consumed() && !load().mayDiscard(declared)) {
       TrackedConnection.current().closeWithoutBody();
     }
@@ -104,6 +107,7 @@ public final class RequestUsage {
    * @param responses one for each operation
    */
   public void transactionEnded(Transaction transaction, List<HttpResponse.Whole> responses) {
+    endPauses();
     for (int i = 0; i < responses.size(); i++) {
       Transaction.Op operation = transaction.operations().get(i);
       lineAnswered(
@@ -127,6 +131,11 @@ public final class RequestUsage {
       line.set("deleted", Json.parse(whole.body()).path("deleted"));
     }
     node.writes().add(line);
+  }
+
+  /** The rest of the response is bounded, and would be lost if the throttle held it up. */
+  public void endPauses() {
+    mayPause = false;
   }
 
   /** What a watch or a scan may send now. */
@@ -159,6 +168,11 @@ public final class RequestUsage {
         : response;
   }
 
+  private HttpResponse throttled(long declaredBytes) {
+    allowance().ifPresent(allowance -> allowance.take(-1, -declaredBytes));
+    return UserThrottle.REFUSAL;
+  }
+
   private void chunkReceived(int bytes) {
     bodyBytes += bytes;
     charge(0, bytes);
@@ -180,7 +194,7 @@ public final class RequestUsage {
   private void streamed(int bytes) {
     charge(0, bytes);
     node.usage().add(tenant, new Counts(0, bytes, 0));
-    if (loadSincePause.get() >= SLICE_BYTES) {
+    if (mayPause && loadSincePause.get() >= SLICE_BYTES) {
       loadSincePause.set(0);
       TrackedConnection.current().pause(load().pause());
     }

@@ -8,7 +8,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 
 /**
  * Measures the load of one user in bytes, and lets its requests wait while the {@link UserThrottle}
@@ -26,7 +27,7 @@ final class UserLoad {
   /** But only with more requests at a time. Those of a quiet user are slow because of others. */
   private static final int FEW_REQUESTS = 16;
 
-  private static final long WAIT_NANOS_MAX = ValueMemory.WAIT_MAX.toNanos();
+  static final long WAIT_NANOS_MAX = ValueMemory.WAIT_MAX.toNanos();
 
   /** Less than a request waits, so that the first in line gets its turn. */
   private static final long DEBT_NANOS_MAX = WAIT_NANOS_MAX * 3 / 4;
@@ -74,17 +75,27 @@ final class UserLoad {
     throttledUntilNanos = periodStartNanos;
   }
 
-  /** Serves a request when it is its turn; empty if that takes too long. */
-  <T> Optional<T> serve(long bodyBytes, boolean mayWait, Supplier<T> service) {
+  /**
+   * Serves a request when it is its turn; empty if that takes too long.
+   *
+   * @param waitNanosMax is asked only if it has to wait
+   * @param service gets the nanoseconds that it has waited
+   */
+  <T> Optional<T> serve(long bodyBytes, LongSupplier waitNanosMax, LongFunction<T> service) {
     open.incrementAndGet();
     try {
-      if (!admit(bodyBytes, mayWait)) {
+      long arrived = clock.nanos();
+      long began = arrived;
+      if (!isThrottled() || (firstInLine.availablePermits() > 0 && nanosUntilNextRequest() == 0)) {
+        begin(bodyBytes);
+      } else if (beginInTurn(bodyBytes, arrived + waitNanosMax.getAsLong())) {
+        began = clock.nanos();
+      } else {
         return Optional.empty();
       }
-      long began = clock.nanos();
-      T response = service.get();
+      T response = service.apply(began - arrived);
       if (open.get() > FEW_REQUESTS) {
-        charge((clock.nanos() - began) / NANOS_PER_BYTE);
+        charge(Math.min(clock.nanos() - began, WAIT_NANOS_MAX) / NANOS_PER_BYTE);
       }
       return Optional.of(response);
     } finally {
@@ -92,13 +103,9 @@ final class UserLoad {
     }
   }
 
-  private boolean admit(long bodyBytes, boolean mayWait) {
-    if (!isThrottled() || (firstInLine.availablePermits() > 0 && nanosUntilNextRequest() == 0)) {
-      begin(bodyBytes);
-      return true;
-    }
+  private boolean beginInTurn(long bodyBytes, long untilNanos) {
     try {
-      if (!mayWait || !firstInLine.tryAcquire(WAIT_NANOS_MAX, TimeUnit.NANOSECONDS)) {
+      if (!firstInLine.tryAcquire(untilNanos - clock.nanos(), TimeUnit.NANOSECONDS)) {
         return false;
       }
     } catch (InterruptedException e) {
@@ -106,7 +113,12 @@ final class UserLoad {
       return false;
     }
     try {
-      clock.sleepNanos(this, nanosUntilNextRequest());
+      long nanos = nanosUntilNextRequest();
+      long leftNanos = untilNanos - clock.nanos();
+      clock.sleepNanos(this, Math.min(nanos, leftNanos));
+      if (nanos > leftNanos) {
+        return false;
+      }
       begin(bodyBytes);
       return true;
     } finally {
@@ -171,6 +183,10 @@ final class UserLoad {
     return nanos;
   }
 
+  synchronized boolean hasWaitedLately() {
+    return clock.nanos() - throttledUntilNanos < 0;
+  }
+
   boolean isThrottled() {
     return limit != UNLIMITED;
   }
@@ -178,7 +194,7 @@ final class UserLoad {
   /** A user gets no limit if it is far below it, and has not waited lately. */
   synchronized void limitTo(double rate) {
     boolean isHeavy = 2 * bytesPerSecond > rate;
-    limit = isHeavy || clock.nanos() - throttledUntilNanos < 0 ? rate : UNLIMITED;
+    limit = isHeavy || hasWaitedLately() ? rate : UNLIMITED;
   }
 
   /** Adds the time since the last call to the averages. */

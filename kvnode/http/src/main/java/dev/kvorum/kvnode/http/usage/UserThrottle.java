@@ -1,13 +1,17 @@
 package dev.kvorum.kvnode.http.usage;
 
+import dev.kvorum.client.http.DurationText;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
+import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.connection.TrackedConnection;
 import dev.kvorum.kvnode.shard.replica.Clock;
+import io.helidon.webserver.http.ServerRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -17,7 +21,7 @@ import java.util.function.Supplier;
  * load, those with the most are slowed down to one {@link ThrottleRate}. Thread-safe.
  */
 public final class UserThrottle {
-  /** A user counts as present for so long after its last request. */
+  /** A user counts as present for so long after its last request, or the last bytes of a watch. */
   private static final long PRESENT_NANOS = Duration.ofSeconds(30).toNanos();
 
   /** After so much load of one user, the node looks whether it is overloaded. */
@@ -26,7 +30,9 @@ public final class UserThrottle {
   /** A report or a file weighs as much as so many bytes. */
   private static final int REPORT_BYTES = 64 << 10;
 
-  private static final HttpResponse REFUSAL =
+  private static final ScopedValue<Long> WAITED_NANOS = ScopedValue.newInstance();
+
+  static final HttpResponse REFUSAL =
       Problems.answer(
           ProblemType.BUSY,
           "Nothing was done. The node is overloaded, and this user has more load than others: send"
@@ -45,12 +51,38 @@ public final class UserThrottle {
   }
 
   /** Answers a request for a status, for metrics or for a file when it is the user's turn. */
-  public HttpResponse report(String user, Supplier<HttpResponse> service) {
-    return answer(loadOf(user, ofReports, true), REPORT_BYTES, service);
+  public HttpResponse report(String user, ServerRequest request, Supplier<HttpResponse> service) {
+    return answer(loadOf(user, ofReports, true), request, REPORT_BYTES, service).orElse(REFUSAL);
   }
 
-  static HttpResponse answer(UserLoad load, long bytes, Supplier<HttpResponse> service) {
-    return load.serve(bytes, TrackedConnection.current().isLasting(), service).orElse(REFUSAL);
+  /** Empty if the request didn't get its turn. */
+  static Optional<HttpResponse> answer(
+      UserLoad load, ServerRequest request, long bytes, Supplier<HttpResponse> service) {
+    return load.serve(
+        bytes,
+        () -> waitNanosMax(request),
+        waited ->
+            waited == 0
+                ? service.get()
+                : ScopedValue.where(WAITED_NANOS, waited).call(service::get));
+  }
+
+  /** What the current request has left of its timeout after the wait for its turn. */
+  public static Duration restOf(Duration timeout) {
+    return WAITED_NANOS.isBound() ? timeout.minusNanos(WAITED_NANOS.get()) : timeout;
+  }
+
+  private static long waitNanosMax(ServerRequest request) {
+    if (!TrackedConnection.current().isLasting()) {
+      return 0;
+    }
+    Duration longest = Duration.ofNanos(2 * UserLoad.WAIT_NANOS_MAX);
+    return QueryParameters.peek(request.prologue(), "timeout")
+            .flatMap(DurationText::parse)
+            .filter(timeout -> timeout.compareTo(longest) < 0)
+            .orElse(longest)
+            .toNanos()
+        / 2;
   }
 
   private UserLoad loadOf(String user, Map<String, UserLoad> users, boolean hasOthers) {
@@ -69,7 +101,7 @@ public final class UserThrottle {
   /** Those that are slowed down now. */
   public List<String> throttledUsers() {
     return ofKeys.entrySet().stream()
-        .filter(user -> user.getValue().isThrottled())
+        .filter(user -> user.getValue().hasWaitedLately())
         .map(Map.Entry::getKey)
         .toList();
   }

@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.FakeClock;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,16 +59,49 @@ class ThrottleRateTest {
     assertEquals(7, IntStream.range(0, 100).filter(_ -> noisy.mayDiscard(8 * MIB)).count());
   }
 
+  @Test
+  void aRequestWaitsForTheDebtUnlessItsTimeIsShorter() {
+    var load =
+        new UserLoad(
+            new Clock() {
+              @Override
+              public long nanos() {
+                return clock.nanos();
+              }
+
+              @Override
+              public long wallMillis() {
+                return clock.wallMillis();
+              }
+
+              @Override
+              public void parkNanos(Object blocker, long nanos) {
+                clock.passMillis(1);
+              }
+            });
+    load.charge(100 * MIB);
+    load.endPeriod();
+    load.limitTo(MIB);
+    load.charge(MIB);
+    LongFunction<Optional<Long>> waitedMillis =
+        max -> load.serve(0, () -> max * FakeClock.MILLI, nanos -> nanos / FakeClock.MILLI);
+    assertFalse(load.hasWaitedLately());
+
+    assertEquals(Optional.empty(), waitedMillis.apply(300));
+    assertEquals(Optional.of(700L), waitedMillis.apply(2_000));
+    assertTrue(load.hasWaitedLately());
+  }
+
   /** Offers 1,000 requests a second for 20 s, and returns how many a second were served. */
   private int flood(List<UserLoad> ofKeys, List<UserLoad> ofReports, int capacity) {
     int all = 0;
     for (int period = 0; period < 200; period++) {
       int served = 0;
       for (int milli = 0; milli < 100; milli++) {
-        served += noisy.serve(MIB, false, () -> 1).orElse(0);
+        served += noisy.serve(MIB, () -> 0, _ -> 1).orElse(0);
         clock.passMillis(1);
       }
-      assertTrue(quiet.serve(100, false, () -> 1).isPresent());
+      assertTrue(quiet.serve(100, () -> 0, _ -> 1).isPresent());
       noisy.endPeriod();
       quiet.endPeriod();
       rate.adjust(ofKeys, ofReports, 10 * served > capacity ? 20 * FakeClock.MILLI : 0);

@@ -79,7 +79,8 @@ public final class RequestUsage {
     HttpResponse response =
         refusal.isPresent()
             ? refusal.get()
-            : UserThrottle.answer(load(), request, declared, () -> admitted(service, declared))
+            : node.throttle()
+                .answer(load(), request, declared, () -> admitted(service, declared))
                 .orElseGet(() -> throttled(declared));
     if (declared > SLICE_BYTES && !request.content().consumed() && !load().mayDiscard(declared)) {
       TrackedConnection.current().closeWithoutBody();

@@ -94,7 +94,7 @@ final class UserLoad {
         return Optional.empty();
       }
       T response = service.apply(began - arrived);
-      if (open.get() > FEW_REQUESTS) {
+      if (hasManyRequests()) {
         charge(Math.min(clock.nanos() - began, WAIT_NANOS_MAX) / NANOS_PER_BYTE);
       }
       return Optional.of(response);
@@ -185,6 +185,10 @@ final class UserLoad {
 
   synchronized boolean hasWaitedLately() {
     return clock.nanos() - throttledUntilNanos < 0;
+  }
+
+  boolean hasManyRequests() {
+    return open.get() > FEW_REQUESTS;
   }
 
   boolean isThrottled() {

@@ -56,8 +56,11 @@ public final class UserThrottle {
   }
 
   /** Empty if the request didn't get its turn. */
-  static Optional<HttpResponse> answer(
+  Optional<HttpResponse> answer(
       UserLoad load, ServerRequest request, long bytes, Supplier<HttpResponse> service) {
+    if (ofKeys.size() > 1 && load.hasManyRequests() && !TrackedConnection.current().isLasting()) {
+      return Optional.empty(); // the new connections of other users wait for this one's place
+    }
     return load.serve(
         bytes,
         () -> waitNanosMax(request),

@@ -31,7 +31,12 @@ public final class BusyRetries {
    * @param isBusy holds only if nothing was done
    */
   public <T> T send(Supplier<T> request, Predicate<T> isBusy, long deadlineNanos) {
-    T answer = request.get();
+    return repeatIfBusy(request.get(), request, isBusy, deadlineNanos);
+  }
+
+  /** As {@link #send}, after the first try. */
+  public <T> T repeatIfBusy(T first, Supplier<T> request, Predicate<T> isBusy, long deadlineNanos) {
+    T answer = first;
     if (!isBusy.test(answer)
         || !User.isName(Requester.current().tenant().user())
         || !places.tryReserve(Requester.current(), 1)) {

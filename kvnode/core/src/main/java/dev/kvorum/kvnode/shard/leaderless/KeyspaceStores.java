@@ -112,8 +112,14 @@ public record KeyspaceStores(
   @Override
   public Outcome.OfRead read(
       String keyspace, byte[] key, Consistency consistency, long deadlineNanos) {
-    return sendOne(
-        () -> of(keyspace).read(keyspace, key, consistency, deadlineNanos), deadlineNanos);
+    KeyValueStore store = of(keyspace);
+    // The first try keeps the stack short, which each wait of a virtual thread copies.
+    Outcome.OfRead first = store.read(keyspace, key, consistency, deadlineNanos);
+    return retries.repeatIfBusy(
+        first,
+        () -> store.read(keyspace, key, consistency, deadlineNanos),
+        Outcome.Busy.class::isInstance,
+        deadlineNanos);
   }
 
   @Override

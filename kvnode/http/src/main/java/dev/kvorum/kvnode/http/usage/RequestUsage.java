@@ -76,13 +76,20 @@ public final class RequestUsage {
   public HttpResponse answer(Supplier<HttpResponse> service) {
     long declared = declaredBytes();
     Optional<HttpResponse> refusal = allowance().flatMap(allowance -> allowance.admit(declared));
-    HttpResponse response =
-        refusal.isPresent()
-            ? refusal.get()
-            : node.throttle()
-                .answer(load(), request, declared, () -> admitted(service, declared))
-                .orElseGet(() -> throttled(declared));
-    if (declared > SLICE_BYTES && !request.content().consumed() && !load().mayDiscard(declared)) {
+    UserLoad load = load();
+    HttpResponse response;
+    if (refusal.isPresent()) {
+      response = refusal.get();
+    } else if (node.throttle().isShared()) {
+      response =
+          node.throttle()
+              .answer(load, request, declared, () -> admitted(service, declared))
+              .orElseGet(() -> throttled(declared));
+    } else { // with a short stack, which each wait of a virtual thread copies
+      load.charge(UserLoad.REQUEST_BYTES + declared);
+      response = admitted(service, declared);
+    }
+    if (declared > SLICE_BYTES && !request.content().consumed() && !load.mayDiscard(declared)) {
       TrackedConnection.current().closeWithoutBody();
     }
     // The lines of an atomic batch have counted its refusal.

@@ -12,6 +12,13 @@ final class ThrottleRate {
   static final double BYTES_PER_SECOND_MIN = 4 << 20;
 
   private static final double TARGET_DELAY_NANOS = 5e6;
+
+  /**
+   * Small requests need a queue to share their syncs and messages, and leave little work behind.
+   */
+  private static final double TARGET_DELAY_NANOS_IF_SMALL = 20e6;
+
+  private static final double SMALL_BYTES = 64 << 10;
   private static final double GROWTH = 1.05;
 
   private double bytesPerSecond = UserLoad.UNLIMITED;
@@ -29,8 +36,13 @@ final class ThrottleRate {
     // A single delay may be a pause of the garbage collector.
     long lastingNanos = Math.min(delayNanos, lastDelayNanos);
     lastDelayNanos = delayNanos;
-    if (isUneven && lastingNanos > TARGET_DELAY_NANOS) {
-      double kept = Math.clamp(TARGET_DELAY_NANOS / lastingNanos, 0.5, 0.9);
+    boolean areSmall =
+        users.stream()
+            .filter(user -> 2 * user.bytesPerSecond() > highest)
+            .allMatch(user -> user.bytesPerRequest() < SMALL_BYTES);
+    double targetNanos = areSmall ? TARGET_DELAY_NANOS_IF_SMALL : TARGET_DELAY_NANOS;
+    if (isUneven && lastingNanos > targetNanos) {
+      double kept = Math.clamp(targetNanos / lastingNanos, 0.5, 0.9);
       bytesPerSecond = Math.max(BYTES_PER_SECOND_MIN, kept * Math.min(bytesPerSecond, highest));
     } else {
       bytesPerSecond *= GROWTH;

@@ -135,7 +135,7 @@ final class UserLoad {
   }
 
   private synchronized void expectResponse() {
-    double bytes = Math.min(EXPECTED_BYTES_MAX, bytesPerSecond / Math.max(1, requestsPerSecond));
+    double bytes = Math.min(EXPECTED_BYTES_MAX, bytesPerRequest());
     expectedPaidNanos = plus(expectedPaidNanos, bytes);
   }
 
@@ -213,6 +213,10 @@ final class UserLoad {
 
   synchronized double bytesPerSecond() {
     return bytesPerSecond;
+  }
+
+  synchronized double bytesPerRequest() {
+    return bytesPerSecond / Math.max(1, requestsPerSecond);
   }
 
   long bytesInPeriod() {

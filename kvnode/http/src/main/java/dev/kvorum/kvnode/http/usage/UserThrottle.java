@@ -47,7 +47,11 @@ public final class UserThrottle {
 
   /** The caller must not keep it while it waits for a client. */
   UserLoad of(String user) {
-    return loadOf(user, ofKeys, ofKeys.size() > 1);
+    return loadOf(user, ofKeys, isShared());
+  }
+
+  boolean isShared() {
+    return ofKeys.size() > 1;
   }
 
   /** Answers a request for a status, for metrics or for a file when it is the user's turn. */
@@ -58,7 +62,7 @@ public final class UserThrottle {
   /** Empty if the request didn't get its turn. */
   Optional<HttpResponse> answer(
       UserLoad load, ServerRequest request, long bytes, Supplier<HttpResponse> service) {
-    if (ofKeys.size() > 1 && load.hasManyRequests() && !TrackedConnection.current().isLasting()) {
+    if (isShared() && load.hasManyRequests() && !TrackedConnection.current().isLasting()) {
       return Optional.empty(); // the new connections of other users wait for this one's place
     }
     return load.serve(

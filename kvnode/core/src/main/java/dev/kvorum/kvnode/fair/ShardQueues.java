@@ -43,6 +43,7 @@ public final class ShardQueues {
   private final LongUnaryOperator backlog;
   private final HeapBudget heap;
   private final Clock clock;
+  private final LargeWrites largeWrites;
   private final Map<Long, OfShard> byShard = new ConcurrentHashMap<>();
   private volatile @Nullable String firstUser;
   private volatile boolean hasSecondUser;
@@ -57,6 +58,7 @@ public final class ShardQueues {
     this.map = map;
     this.heap = heap;
     this.clock = clock;
+    largeWrites = new LargeWrites(heap, clock);
     periodStartNanos = clock.nanos();
   }
 
@@ -83,11 +85,16 @@ public final class ShardQueues {
         hasSecondUser || wasShared ? map.locate(keyspace, command.hash()) : Optional.empty();
     return shard.isEmpty()
         ? Optional.of(write.get())
-        : byShard.computeIfAbsent(shard.get().id(), OfShard::new).send(deadlineNanos, write);
+        : largeWrites.send(
+            command,
+            deadlineNanos,
+            () ->
+                byShard.computeIfAbsent(shard.get().id(), OfShard::new).send(deadlineNanos, write));
   }
 
   /** For one thread. */
   public void tick(long nowNanos) {
+    largeWrites.tick(nowNanos);
     if (nowNanos - periodStartNanos >= SHARED_NANOS) {
       periodStartNanos = nowNanos;
       wasShared = hasSecondUser;

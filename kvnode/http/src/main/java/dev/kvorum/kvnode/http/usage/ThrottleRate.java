@@ -8,7 +8,7 @@ import java.util.stream.Stream;
  * quickly, and rises slowly. Not thread-safe.
  */
 final class ThrottleRate {
-  /** No user gets less, as the processors may be busy for another reason. */
+  /** The throttled users together get no less, as the processors may be busy for another reason. */
   static final double BYTES_PER_SECOND_MIN = 4 << 20;
 
   private static final double TARGET_DELAY_NANOS = 5e6;
@@ -43,7 +43,9 @@ final class ThrottleRate {
     double targetNanos = areSmall ? TARGET_DELAY_NANOS_IF_SMALL : TARGET_DELAY_NANOS;
     if (isUneven && lastingNanos > targetNanos) {
       double kept = Math.clamp(targetNanos / lastingNanos, 0.5, 0.9);
-      bytesPerSecond = Math.max(BYTES_PER_SECOND_MIN, kept * Math.min(bytesPerSecond, highest));
+      long throttled = Math.max(1, users.stream().filter(UserLoad::hasWaitedLately).count());
+      bytesPerSecond =
+          Math.max(BYTES_PER_SECOND_MIN / throttled, kept * Math.min(bytesPerSecond, highest));
     } else {
       bytesPerSecond *= GROWTH;
     }

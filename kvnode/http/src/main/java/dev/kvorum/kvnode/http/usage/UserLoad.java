@@ -197,7 +197,7 @@ final class UserLoad {
 
   /** A user gets no limit if it is far below it, and has not waited lately. */
   synchronized void limitTo(double rate) {
-    boolean isHeavy = 2 * bytesPerSecond > rate;
+    boolean isHeavy = 2 * bytesPerSecond > Math.max(rate, ThrottleRate.BYTES_PER_SECOND_MIN);
     limit = isHeavy || hasWaitedLately() ? rate : UNLIMITED;
   }
 

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http.kv;
 
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.kvnode.http.auth.Gate;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.Service;
@@ -62,7 +63,7 @@ public record UsageFilter(Accounting accounting) {
   public Gate.Guarded ofAdmin(Gate.Guarded service) {
     return (request, caller) ->
         request.prologue().method().text().equals("GET")
-                && !request.prologue().uriPath().rawPath().startsWith("/admin/cuts/")
+                && !request.prologue().uriPath().rawPath().startsWith(AdminRoutes.MAKE_CUT.path())
             ? accounting
                 .throttle()
                 .report(caller.name(), request, () -> service.answer(request, caller))

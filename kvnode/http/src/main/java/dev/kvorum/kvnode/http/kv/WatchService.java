@@ -110,7 +110,7 @@ public final class WatchService implements Gate.Guarded {
     TrackedConnection connection = TrackedConnection.current();
     connection.admit(caller.name(), keyspace);
     if (!connection.hasRoomForWatch()) {
-      return noRoom(HeapProblems.CONNECTIONS, request);
+      return noRoom(HeapProblems.CONNECTIONS);
     }
     Optional<ChangeStream> stream =
         watches.open(
@@ -119,7 +119,7 @@ public final class WatchService implements Gate.Guarded {
             changes,
             () -> draining.getAsBoolean() || !caller.mayStillRead(keyspace, keys));
     if (stream.isEmpty()) {
-      return noRoom(HeapProblems.WATCHES, request);
+      return noRoom(HeapProblems.WATCHES);
     }
     connection.beginWatch(stream.get());
     return begin(stream.get(), keyspace, from, changes, request);
@@ -196,7 +196,7 @@ public final class WatchService implements Gate.Guarded {
   }
 
   /** Closes the connection: otherwise refused watches keep the places that are left for others. */
-  private static HttpResponse noRoom(Problem problem, ServerRequest request) {
+  private static HttpResponse noRoom(Problem problem) {
     return Problems.answer(problem).with(HeaderValues.CONNECTION_CLOSE);
   }
 

@@ -68,11 +68,14 @@ class HeapSharesTest {
   }
 
   @Test
-  void atTheEndOfTheShareForConnectionsEachServesOneRequest() throws IOException {
+  void atTheEndOfTheShareForConnectionsAllButAFewServeOneRequest() throws IOException {
     RawConnection lasting = connect();
     assertFalse(ask(lasting, "GET /kv/default/a").closes());
     HeapAccount account = heap.account(HeapShare.CONNECTIONS);
     account.add(account.limitBytes());
+    for (int i = 0; i < 6; i++) {
+      assertFalse(ask(connect(), "GET /kv/default/a").closes(), "a tenant with few has a reserve");
+    }
     assertOthersGoOn();
     assertTrue(servers.client("GET /kv/default/a").closes());
     assertRefused("connections", servers.client("GET /watch/default"));

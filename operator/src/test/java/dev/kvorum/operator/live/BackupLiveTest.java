@@ -109,7 +109,7 @@ class BackupLiveTest {
       backups.end("bad", 3, "{\"error\":\"404 NoSuchBucket\",\"advice\":\"Create it.\"}");
       String failure = "Job bad has failed: 404 NoSuchBucket. Create it.";
       backups.until("the failure is known", () -> failure.equals(backups.status().lastFailure()));
-      assertEquals(failure, backups.await("BackupFailed"));
+      assertEquals(failure, backups.await("BackupFailed", failure));
       assertTrue(backups.events("BackupFailed").contains("Warning: " + failure));
 
       String uid = backups.cronJob().get().getMetadata().getUid();
@@ -119,7 +119,7 @@ class BackupLiveTest {
           () -> backups.cronJob().get() != null && backups.names(Job.class).isEmpty());
       assertNotEquals(uid, backups.cronJob().get().getMetadata().getUid());
       cluster.patchSpec("{\"backup\":{\"keep\":2}}");
-      assertEquals(failure, backups.await("BackupFailed"));
+      assertEquals(failure, backups.await("BackupFailed", failure));
       assertEquals(verified, backups.status().lastVerifiedTime());
       assertTrue(column(server).matches("\\d+[sm].*"), () -> column(server));
       backups.until(
@@ -144,13 +144,12 @@ class BackupLiveTest {
     cluster.create(3, "storage: {size: 1Gi}", TO_S3.replace("url:", "secretName: wrong, url:"));
     try (LiveOperator operator = cluster.startOperator()) {
       String missing = "no backup can start: Secret wrong doesn't exist";
-      assertEquals(missing, backups.await("TargetIncomplete"));
+      assertEquals(missing, backups.await("TargetIncomplete", missing));
       assertTrue(backups.events("TargetIncomplete").contains("Warning: " + missing));
 
       backups.create("apiVersion: v1\nkind: Secret\nmetadata: {name: wrong}");
       backups.start("stuck");
-      String stuck = backups.await("BackupStuck");
-      assertTrue(stuck.startsWith("Job stuck can't start: Unschedulable"), stuck);
+      backups.await("BackupStuck", "Job stuck can't start: Unschedulable");
       assertEquals(List.of("stuck"), backups.names(Job.class));
 
       cluster.patchSpec("{\"backup\":{\"target\":{\"secretName\":null}}}");
@@ -166,8 +165,7 @@ class BackupLiveTest {
     try (LiveOperator operator = cluster.startOperator()) {
       cluster.awaitDesiredState();
       cluster.patchSpec("{\"backup\":{\"schedule\":\"0 25 * * *\"}}");
-      String refused = backups.await("ApplyRefused");
-      assertTrue(refused.contains("spec.schedule: Invalid value"), refused);
+      String refused = backups.await("ApplyRefused", "spec.schedule: Invalid value");
       cluster.await("Accepted", false);
       assertEquals(List.of("Warning: " + refused), backups.events("ApplyRefused"));
       assertEquals(LiveBackups.NEVER, backups.cronJob().get().getSpec().getSchedule());

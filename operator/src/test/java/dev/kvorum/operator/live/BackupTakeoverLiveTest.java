@@ -50,7 +50,7 @@ class BackupTakeoverLiveTest {
       assertTrue(cluster.condition("BackedUp").isEmpty());
 
       cluster.patchSpec(BACKUP.formatted("nightly"));
-      assertTrue(backups.await("ApplyRefused").contains("spec.schedule"));
+      backups.await("ApplyRefused", "spec.schedule");
       assertEquals(List.of(), backups.cronJob().require().getMetadata().getOwnerReferences());
 
       runAsIfScheduled("nightly");
@@ -78,13 +78,13 @@ class BackupTakeoverLiveTest {
     backups.create(sample("41-backup-cronjob.yaml").replace("kvorum-backup", "postgres"));
     cluster.patchSpec(BACKUP.formatted(LiveBackups.NEVER));
     try (LiveOperator operator = cluster.startOperator()) {
-      assertTrue(backups.await("NameTaken").startsWith("CronJob kv-backup exists"));
+      backups.await("NameTaken", "CronJob kv-backup exists");
       assertNull(backups.status().cronJob());
       assertFalse(backups.isOwned(backups.cronJob()));
 
       backups.cronJob().delete();
       backups.until("the CronJob is the cluster's", () -> backups.status().cronJob() != null);
-      assertTrue(backups.await("NameTaken").startsWith("KVUser backup manages"));
+      backups.await("NameTaken", "KVUser backup manages");
       assertEquals(List.of("backup"), backups.names(KVUser.class));
     }
   }

@@ -42,7 +42,7 @@ class IncrementLiveTest {
 
       backups.start("first", increments);
       backups.end("first", 3, "{\"error\":\"no keyspace has increments\"}");
-      assertTrue(backups.await("IncrementFailed").contains("no keyspace has increments"));
+      backups.await("IncrementFailed", "no keyspace has increments");
 
       backups.start("skipped", increments);
       backups.end("skipped", 0, "{\"skipped\":\"another run is under way\"}");
@@ -62,14 +62,14 @@ class IncrementLiveTest {
 
       backups.start("full", increments);
       backups.end("full", 0, "{\"id\":\"20261229T140300Z-5f0c\",\"source\":\"cut\"}");
-      assertTrue(backups.await("Verified").contains("20261229T140300Z-5f0c"));
+      backups.await("Verified", "20261229T140300Z-5f0c");
 
       backups.start("finds", increments);
       backups.end("finds", 0, "{\"id\":\"20261229T140400Z-5f0c\",\"damaged\":[\"broken\"]}");
       backups.until(
           "the damage is told",
           () -> backups.status().damaged() != null && !backups.events("BackupDamaged").isEmpty());
-      assertTrue(backups.await("Verified").endsWith("these points are damaged: broken"));
+      backups.await("Verified", "these points are damaged: broken");
       backups.start("sound", increments);
       backups.end("sound", 0, "{\"id\":\"20261229T140500Z-5f0c\",\"damaged\":[]}");
       backups.until("the damage is gone", () -> backups.status().damaged() == null);

@@ -128,14 +128,19 @@ record LiveBackups(LiveCluster cluster) {
    * Waits for this reason of {@code BackedUp} at the current generation, and returns the message.
    */
   String await(String reason) {
+    return await(reason, "");
+  }
+
+  /** A reason may come with other messages first, such as that of a pod that can't start yet. */
+  String await(String reason, String text) {
     long generation = cluster.kv().get().getMetadata().getGeneration();
     until(
-        "BackedUp has the reason " + reason,
+        "BackedUp has the reason %s with '%s'".formatted(reason, text),
         () ->
             cluster
                 .condition("BackedUp")
                 .filter(each -> each.getObservedGeneration() >= generation)
-                .filter(each -> each.getReason().equals(reason))
+                .filter(each -> each.getReason().equals(reason) && each.getMessage().contains(text))
                 .isPresent());
     return cluster.condition("BackedUp").orElseThrow().getMessage();
   }

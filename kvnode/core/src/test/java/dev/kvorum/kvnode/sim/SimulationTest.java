@@ -59,6 +59,14 @@ class SimulationTest {
     runs(Scenario.Kind.RESHAPED, List.of(89_100_210L), KnownSeeds.SECONDS);
   }
 
+  /** A new leader gets a rejection from before the peer's snapshot, and then compacts its log. */
+  @Test
+  @Tag("gate")
+  @Tag("simulation")
+  void aLateRejectionCostsNoSecondSnapshot() {
+    runs(Scenario.Kind.TRANSACTED, List.of(9_400_269L), 10);
+  }
+
   /** In a JVM with both compilers, which pays off for so much work. */
   @Test
   @Tag("gate")

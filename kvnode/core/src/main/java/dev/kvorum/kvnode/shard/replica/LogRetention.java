@@ -31,10 +31,24 @@ final class LogRetention {
 
   private final Map<Long, Need> needs = new HashMap<>();
 
+  /** By peer, the index up to which it has said that it has all. */
+  private final Map<Long, Long> reported = new HashMap<>();
+
   void heard(Message.CatchingUp notice, long now) {
     long receivesUntil = notice.isReceiving() ? now + RECEIVING_NANOS : now;
     needs.put(
         notice.route().from(), new Need(notice.afterIndex(), receivesUntil, now + NOTICE_NANOS));
+    if (!notice.isReceiving()) {
+      reported.put(notice.route().from(), notice.afterIndex());
+    }
+  }
+
+  /**
+   * Whether a peer has said that it reaches this log. A notice counts once: a crash may undo it.
+   */
+  boolean hasReportedProgress(long peer, RaftStatus status) {
+    Long index = reported.remove(peer);
+    return index != null && index >= status.base();
   }
 
   /** A peer has received a snapshot of this replica. */
@@ -53,6 +67,7 @@ final class LogRetention {
   /** The last index that the log may drop. A peer that is behind the log already doesn't count. */
   long neededAfter(RaftStatus status, long now) {
     needs.values().removeIf(need -> now - need.untilNanos() > 0);
+    reported.keySet().retainAll(needs.keySet());
     return needs.entrySet().stream()
         .mapToLong(each -> Math.max(each.getValue().afterIndex(), status.matchOf(each.getKey())))
         .filter(index -> index >= status.base())

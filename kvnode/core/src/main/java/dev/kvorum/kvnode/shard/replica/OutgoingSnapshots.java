@@ -149,7 +149,12 @@ final class OutgoingSnapshots {
       return;
     }
     for (long peer : ready(core)) {
-      if (isMeta() || context.snapshotSenders().tryAcquire()) {
+      RaftStatus status = core.status();
+      if (!status.withoutState().contains(peer) && retention.hasReportedProgress(peer, status)) {
+        // The core has gone by an answer from before the peer's snapshot, and probes again.
+        waiting.remove(peer);
+        core.snapshotEnded(peer);
+      } else if (isMeta() || context.snapshotSenders().tryAcquire()) {
         begin(peer, core, engine);
       }
     }

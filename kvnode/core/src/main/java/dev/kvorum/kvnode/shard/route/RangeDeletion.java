@@ -27,9 +27,6 @@ public record RangeDeletion(
   /** Of the keys of a page. */
   public static final int PAGE_BYTES_MAX = 256 << 10;
 
-  /** For one page or one write, so that a shard without a leader doesn't take all of the time. */
-  private static final long CALL_NANOS = Duration.ofSeconds(5).toNanos();
-
   /** Calls may end this long after the deadline. Otherwise it leaves the last writes unknown. */
   private static final long GRACE_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -106,10 +103,9 @@ public record RangeDeletion(
       return context.clock.nanos() - deadlineNanos >= 0;
     }
 
-    /** The deadline of a read or write that begins now. */
+    /** The deadline of its reads and writes. */
     long untilNanos() {
-      long now = context.clock.nanos();
-      return now + Math.clamp(deadlineNanos + GRACE_NANOS - now, 0, CALL_NANOS);
+      return deadlineNanos + GRACE_NANOS;
     }
   }
 }

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -92,7 +93,25 @@ class FloodProcessTest {
     Flood flood(FloodUser noisy, ProcessCluster cluster) throws Exception;
   }
 
-  private record Trial(String name, Start start) {
+  /** A flood of the admin port has no kind. */
+  private record Trial(String name, Optional<Flood.Case> ofKeys, Start start) {
+
+    static Trial of(String name, Flood.Case flood, int clients) {
+      return new Trial(name, Optional.of(flood), (noisy, _) -> Flood.of(noisy, flood, clients));
+    }
+
+    boolean is(FloodKind... kinds) {
+      return ofKeys.filter(flood -> List.of(kinds).contains(flood.kind())).isPresent();
+    }
+
+    boolean isLargest() {
+      return ofKeys.filter(flood -> flood.size() == Flood.Size.LARGEST).isPresent();
+    }
+
+    boolean mayEndWith(String end) {
+      return end.matches("2..|404|50[34]|unread|broken") || (ofKeys.isEmpty() && end.equals("409"));
+    }
+
     @Override
     public String toString() {
       return name;
@@ -106,8 +125,7 @@ class FloodProcessTest {
     return IntStream.range(0, all.size())
         .filter(index -> share.numbers().contains(1 + (index + heap) % share.count()))
         .mapToObj(all::get)
-        .filter(
-            each -> share.count() == 1 || heap == SMALLEST_HEAP || each.name().contains("LARGEST"))
+        .filter(each -> share.count() == 1 || heap == SMALLEST_HEAP || each.isLargest())
         .filter(each -> CHOSEN.matcher(heap + " " + each).find())
         .toList();
   }
@@ -118,6 +136,7 @@ class FloodProcessTest {
       all.add(
           new Trial(
               "ADMIN " + reading,
+              Optional.empty(),
               (noisy, cluster) ->
                   Flood.ofPaths(
                       new FloodUser(noisy.name(), noisy.token(), "", cluster.adminPort(0)),
@@ -125,11 +144,11 @@ class FloodProcessTest {
                       reading)));
       for (FloodKind kind : List.of(FloodKind.GET, FloodKind.PUT, FloodKind.WATCH)) {
         var flood = new Flood.Case(kind, Flood.Size.SMALL, reading);
-        all.add(new Trial(flood + " CROWD", (noisy, _) -> Flood.of(noisy, flood, CROWD)));
+        all.add(Trial.of(flood + " CROWD", flood, CROWD));
       }
     }
     for (Flood.Case flood : Flood.Case.all()) {
-      all.add(new Trial(flood.toString(), (noisy, _) -> Flood.of(noisy, flood, Flood.CLIENTS)));
+      all.add(Trial.of(flood.toString(), flood, Flood.CLIENTS));
     }
     return all;
   }
@@ -166,7 +185,8 @@ class FloodProcessTest {
       throws Exception {
     try (flood) {
       List<QuietLoad.Result> results = QuietLoad.run(quiet, QuietLoad.ROUND);
-      if (!each.name().contains("WITH_WRITER")) { // an earlier case may have used up the records
+      // An earlier case may have used up the records.
+      if (!each.is(FloodKind.PUT_WITH_WRITER, FloodKind.BATCH_WITH_WRITER)) {
         ProcessCluster.await(
             each + " is served, too",
             () -> flood.ends().keySet().stream().anyMatch(end -> end.matches("2..|404|unread")));
@@ -186,7 +206,7 @@ class FloodProcessTest {
           "%s: %s; the slowest quiet request was %s with %d ms %s%n",
           each, ends, slowest.kind(), slowest.nanos() / 1_000_000, failures);
       assertTrue(
-          ends.keySet().stream().allMatch(end -> end.matches("2..|40[49]|50[34]|unread|broken")),
+          ends.keySet().stream().allMatch(each::mayEndWith),
           each + " is no valid request: " + ends);
       return failures;
     }
@@ -197,10 +217,10 @@ class FloodProcessTest {
     /** Whether a slow machine explains it. Not where the flood wants the same turns. */
     boolean isTimeout() {
       if (kind == FloodKind.SNAPSHOT && text.contains("problem:busy")) {
-        return !flood.name().startsWith("SNAPSHOT");
+        return !flood.is(FloodKind.SNAPSHOT);
       }
       if (text.contains("has not listed")) {
-        return !flood.name().matches("(WATCH|FEED) .*");
+        return !flood.is(FloodKind.WATCH, FloodKind.FEED);
       }
       return !text.contains("problem:busy")
           && Stream.of("unknown", "no-leader", "in-transaction", "timed out")

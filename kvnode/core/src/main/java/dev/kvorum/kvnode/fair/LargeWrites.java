@@ -5,7 +5,6 @@ import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.replica.Clock;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,9 +17,6 @@ import java.util.function.Supplier;
 final class LargeWrites {
   private static final int SMALL_BYTES = 16 << 10;
   private static final int BYTES_MAX = 4 << 20;
-
-  /** Such a write waits for a leader or a lock, and must not keep those of other shards out. */
-  private static final long STUCK_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final FairPool pool;
   private final Clock clock;
@@ -53,10 +49,11 @@ final class LargeWrites {
     }
   }
 
+  /** A write that is stuck must not keep those of other shards out. */
   void tick(long nowNanos) {
     beganNanos.forEach(
         (turn, began) -> {
-          if (nowNanos - began >= STUCK_NANOS) {
+          if (nowNanos - began >= ShardQueues.STUCK_NANOS) {
             turn.close();
           }
         });

@@ -30,7 +30,7 @@ public final class ShardQueues {
   /**
    * If no write ends for so long, the shard waits for a leader or a lock, and a limit is no use.
    */
-  private static final long STUCK_NANOS = Duration.ofSeconds(2).toNanos();
+  static final long STUCK_NANOS = Duration.ofSeconds(2).toNanos();
 
   private static final int RESERVE = 16;
 
@@ -82,7 +82,7 @@ public final class ShardQueues {
   public Optional<List<Outcome.OfWrite>> send(
       String keyspace, Command command, long deadlineNanos, Supplier<List<Outcome.OfWrite>> write) {
     Optional<ShardDescriptor> shard =
-        hasSecondUser || wasShared ? map.locate(keyspace, command.hash()) : Optional.empty();
+        isShared() ? map.locate(keyspace, command.hash()) : Optional.empty();
     return shard.isEmpty()
         ? Optional.of(write.get())
         : largeWrites.send(
@@ -90,6 +90,11 @@ public final class ShardQueues {
             deadlineNanos,
             () ->
                 byShard.computeIfAbsent(shard.get().id(), OfShard::new).send(deadlineNanos, write));
+  }
+
+  /** Otherwise no write waits. */
+  public boolean isShared() {
+    return hasSecondUser || wasShared;
   }
 
   /** For one thread. */

@@ -28,13 +28,13 @@ record HttpExchange(ServerRequest request, ServerResponse response, TrackedConne
       response.header(ContentLengthFilter.NO_LENGTH);
     }
     switch (httpResponse) {
-      case HttpResponse.Whole(_, _, byte[] body) when isHead() -> {
+      case HttpResponse.Whole(_, _, byte[] body, _) when isHead() -> {
         if (!hasNoLength(httpResponse)) {
           response.headers().contentLength(body.length);
         }
         response.send();
       }
-      case HttpResponse.Whole(_, _, byte[] body) -> response.send(body);
+      case HttpResponse.Whole(_, _, byte[] body, _) -> response.send(body);
       case HttpResponse.Streamed _ when isHead() -> response.send();
       case HttpResponse.Streamed streamed -> stream(streamed);
     }

@@ -67,17 +67,14 @@ public record KeyspaceStores(
                     && !transaction.isInOnePartition()
                 ? transactions.commit(keyspace, transaction, deadlineNanos)
                 : store.write(keyspace, sent, deadlineNanos);
-    return queues
-        .send(
-            keyspace,
-            sent,
-            deadlineNanos,
-            () ->
-                List.of(
-                    records.write(
-                        keyspace, sent, deadlineNanos, () -> sendOne(write, deadlineNanos))))
-        .map(List::getFirst)
-        .orElseGet(Outcome.Busy::new);
+    Supplier<Outcome.OfWrite> recorded =
+        () -> records.write(keyspace, sent, deadlineNanos, () -> sendOne(write, deadlineNanos));
+    return !queues.isShared()
+        ? recorded.get()
+        : queues
+            .send(keyspace, sent, deadlineNanos, () -> List.of(recorded.get()))
+            .map(List::getFirst)
+            .orElseGet(Outcome.Busy::new);
   }
 
   @Override

@@ -147,10 +147,7 @@ final class LocalScan {
   private List<ShardScan> readSome(
       List<LocalShard> some, ScanRequest request, ScanMemory.Reservation memory) {
     boolean fansOut =
-        local.slowSeeks().areUsual()
-            && !memory.isShort()
-            && !memory.isForLargestPage()
-            && memory.tryUseThreads(some.size());
+        local.slowSeeks().areUsual() && !memory.isShort() && memory.tryUseThreads(some.size());
     if (some.size() > 1 && !fansOut) {
       try {
         return List.of(merge(some, request, memory));

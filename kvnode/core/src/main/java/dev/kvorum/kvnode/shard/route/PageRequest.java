@@ -178,9 +178,7 @@ final class PageRequest implements RequestRetry.Request<List<ShardDescriptor>, S
 
     private Optional<ShardScan> askOthers(
         List<ScanTargets.Group<RemoteShard>> others, int allShards) {
-      boolean fansOut =
-          !memory.isForLargestPage() && memory.tryUseThreads(Math.min(others.size(), WAVE_NODES));
-      int wave = fansOut ? WAVE_NODES : 1;
+      int wave = memory.tryUseThreads(Math.min(others.size(), WAVE_NODES)) ? WAVE_NODES : 1;
       Optional<ShardScan> failure = Optional.empty();
       for (int from = 0; from < others.size() && failure.isEmpty(); from += wave) {
         List<ScanTargets.Group<RemoteShard>> groups =

@@ -109,6 +109,9 @@ public final class ScanMemory {
 
     /** Whether the page may have so many threads at a time. Otherwise it uses one. */
     synchronized boolean tryUseThreads(int count) {
+      if (isLargest) {
+        return false;
+      }
       if (count > Math.max(1, threadCount)) {
         if (!threads.tryAcquire(count - threadCount)) {
           return false;

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** How the next attempt of a transaction goes, by what the attempts before have met. */
 final class TransactionPlan {
@@ -35,25 +36,27 @@ final class TransactionPlan {
   }
 
   private final Transaction transaction;
-  private final byte[] digest;
   private final long deadlineNanos;
   private final boolean canWaitByAge;
 
   /** The hashes at which shards have said that they begin or end, ahead of the map. */
   private final Set<Long> boundaries = new HashSet<>();
 
+  private byte @Nullable [] digest;
   private boolean isInOrder;
   private int conflicts;
   private boolean mayBeCommitted;
 
   TransactionPlan(Transaction transaction, long deadlineNanos, boolean canWaitByAge) {
     this.transaction = transaction;
-    digest = StepCodec.digestOf(transaction);
     this.deadlineNanos = deadlineNanos;
     this.canWaitByAge = canWaitByAge;
   }
 
   byte[] digest() {
+    if (digest == null) {
+      digest = StepCodec.digestOf(transaction);
+    }
     return digest;
   }
 

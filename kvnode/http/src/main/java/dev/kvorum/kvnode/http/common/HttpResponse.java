@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** A response as a value, so that services decide and {@code HttpExchange} sends. */
 public sealed interface HttpResponse {
@@ -22,7 +23,13 @@ public sealed interface HttpResponse {
   /** A copy with one more header. */
   HttpResponse with(Header header);
 
-  record Whole(Status status, List<Header> headers, byte[] body) implements HttpResponse {
+  record Whole(Status status, List<Header> headers, byte[] body, Optional<ProblemType> problem)
+      implements HttpResponse {
+
+    public Whole(Status status, List<Header> headers, byte[] body) {
+      this(status, headers, body, Optional.empty());
+    }
+
     @Override
     public int bytes() {
       return body.length;
@@ -30,7 +37,7 @@ public sealed interface HttpResponse {
 
     @Override
     public Whole with(Header header) {
-      return new Whole(status, plus(headers, header), body);
+      return new Whole(status, plus(headers, header), body, problem);
     }
   }
 

@@ -16,7 +16,6 @@ import io.helidon.http.Status;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -217,7 +216,7 @@ public final class OutcomeResponses {
         || settings.historyKeeps() != HistoryKeeps.VALUES
         || settings.historyMillis() == 0
         || !(response instanceof HttpResponse.Whole whole)
-        || !Arrays.equals(whole.body(), QUOTA_EXCEEDED.body())) {
+        || !whole.problem().equals(QUOTA_EXCEEDED.problem())) {
       return response;
     }
     String detail =
@@ -229,7 +228,8 @@ public final class OutcomeResponses {
     return new HttpResponse.Whole(
         whole.status(),
         whole.headers(),
-        Problems.body(Problem.of(ProblemType.QUOTA_EXCEEDED, detail)));
+        Problems.body(Problem.of(ProblemType.QUOTA_EXCEEDED, detail)),
+        whole.problem());
   }
 
   public static HttpResponse.Whole ofRead(Outcome.OfRead outcome, Preconditions preconditions) {

@@ -8,6 +8,7 @@ import io.helidon.http.HeaderValues;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -45,7 +46,10 @@ public final class Problems {
   public static HttpResponse.Whole answer(Problem problem) {
     var answer =
         new HttpResponse.Whole(
-            problem.type().status(), List.of(CONTENT_TYPE, CacheControl.NO_CACHE), body(problem));
+            problem.type().status(),
+            List.of(CONTENT_TYPE, CacheControl.NO_CACHE),
+            body(problem),
+            Optional.of(problem.type()));
     if (problem.type() == ProblemType.MALFORMED_REQUEST) {
       return answer.with(HeaderValues.CONNECTION_CLOSE); // the start of the next request is unknown
     }
@@ -72,15 +76,6 @@ public final class Problems {
             ProblemType.METHOD_NOT_ALLOWED,
             method + " is not allowed here; allowed are " + allowed + ".")
         .with(HeaderValues.create(HeaderNames.ALLOW, allowed));
-  }
-
-  /**
-   * The end of its type, such as {@code busy}. A batch may have thousands, so it parses no JSON.
-   */
-  public static String nameOf(HttpResponse.Whole problem) {
-    String body = new String(problem.body(), StandardCharsets.ISO_8859_1);
-    int end = body.indexOf("\",\"title\"");
-    return body.substring(body.lastIndexOf(':', end) + 1, end);
   }
 
   public static byte[] body(Problem problem) {

@@ -10,7 +10,7 @@ import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
-import dev.kvorum.kvnode.http.common.Problems;
+import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.ThrownResponses;
 import dev.kvorum.kvnode.http.connection.TrackedConnection;
 import dev.kvorum.kvnode.http.metrics.RequestKind;
@@ -231,12 +231,12 @@ public final class RequestUsage {
     int refusals = refusals(response);
     if (refusals > 0
         && response.status().code() != FORBIDDEN
-        && response instanceof HttpResponse.Whole problem) {
+        && response instanceof HttpResponse.Whole whole) {
 
       node.refusals()
           .refused(
               "refused",
-              Problems.nameOf(problem),
+              whole.problem().map(ProblemType::slug).orElseGet(whole.status()::codeText),
               "user " + tenant.user() + " in keyspace " + tenant.keyspace(),
               request.remotePeer().address());
     }

@@ -21,64 +21,21 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What follows each way in which an attempt can end. */
+/** The rules for repeats beyond those of {@link SharedCasesTest}. */
 @Timeout(300)
 class RetryTableTest {
   private static final String OK = ok(7, "");
 
-  /** Each column is the outcome and the number of requests, if the second one succeeds. */
-  @ParameterizedTest
-  @CsvSource(
-      textBlock =
-          """
-          # first answer,              read,       writer,     key,        other write
-          404 key-not-found,           RESULT 1,   RESULT 1,   RESULT 1,   RESULT 1
-          412 precondition-failed,     RESULT 1,   RESULT 1,   RESULT 1,   RESULT 1
-          409 superseded,              NOT_DONE 1, UNKNOWN 1,  UNKNOWN 1,  UNKNOWN 1
-          200 foreign,                 NOT_DONE 1, UNKNOWN 1,  UNKNOWN 1,  UNKNOWN 1
-          503 no-leader,               RESULT 2,   RESULT 2,   RESULT 2,   RESULT 2
-          503 in-transaction,          RESULT 2,   RESULT 2,   RESULT 2,   RESULT 2
-          503 idempotency-table-full,  RESULT 2,   RESULT 2,   RESULT 2,   RESULT 2
-          429 foreign,                 RESULT 2,   RESULT 2,   RESULT 2,   RESULT 2
-          401 unauthenticated,         NOT_DONE 1, NOT_DONE 1, NOT_DONE 1, NOT_DONE 1
-          307 foreign,                 NOT_DONE 1, NOT_DONE 1, NOT_DONE 1, NOT_DONE 1
-          404 foreign,                 NOT_DONE 1, NOT_DONE 1, NOT_DONE 1, NOT_DONE 1
-          404 keyspace-not-found,      NOT_DONE 1, NOT_DONE 1, NOT_DONE 1, NOT_DONE 1
-          507 disk-full,               NOT_DONE 1, NOT_DONE 1, NOT_DONE 1, NOT_DONE 1
-          400 bad-parameter,           NOT_DONE 1, RESULT 2,   NOT_DONE 1, NOT_DONE 1
-          400 needs-raft,              NOT_DONE 1, RESULT 2,   NOT_DONE 1, NOT_DONE 1
-          501 not-available,           NOT_DONE 1, RESULT 2,   NOT_DONE 1, NOT_DONE 1
-          500 internal-error,          RESULT 2,   RESULT 2,   RESULT 2,   UNKNOWN 1
-          504 outcome-unknown,         RESULT 2,   RESULT 2,   RESULT 2,   UNKNOWN 1
-          503 foreign,                 RESULT 2,   RESULT 2,   RESULT 2,   UNKNOWN 1
-          507 foreign,                 RESULT 2,   RESULT 2,   RESULT 2,   UNKNOWN 1
-          break,                       RESULT 2,   RESULT 2,   RESULT 2,   UNKNOWN 1
-          """)
-  void eachKindOfRequestFollowsTheTable(
-      String first, String read, String writer, String key, String other) throws IOException {
-    Condition always = Condition.always();
-    assertEquals(
-        List.of(read, writer, key, other),
-        List.of(
-            outcome(shop -> shop.get("a"), first),
-            outcome(shop -> shop.putIf("a", "x", always), first),
-            outcome(shop -> shop.putIf("a", "x", always, Option.idempotencyKey("k")), first),
-            outcome(shop -> shop.putIf("a", "x", Condition.ifMatch("\"1\", \"2\"")), first)));
-  }
-
   @ParameterizedTest
   @CsvSource({
-    "412 precondition-failed, RESULT 2",
-    "503 no-leader, RESULT 3",
-    "503 idempotency-table-full, RESULT 3",
-    "400 bad-parameter, UNKNOWN 2",
-    "400 needs-raft, UNKNOWN 2",
-    "401 unauthenticated, UNKNOWN 2",
-    "507 disk-full, UNKNOWN 2"
+    "503 no-leader, RESULT 2",
+    "400 needs-raft, NOT_DONE 1",
+    "503 foreign, UNKNOWN 1",
+    "break, UNKNOWN 1"
   })
-  void afterALostAnswerOnlyAResultEndsTheDoubt(String second, String expected) throws IOException {
+  void aWriteWithSeveralETagsHasNoWriter(String first, String expected) throws IOException {
     assertEquals(
-        expected, outcome(shop -> shop.putIf("a", "x", Condition.absent()), "break", second));
+        expected, outcome(shop -> shop.putIf("a", "x", Condition.ifMatch("\"1\", \"2\"")), first));
   }
 
   @Test
@@ -105,11 +62,6 @@ class RetryTableTest {
       kvorum.keyspace("shop").put("a", "x");
       assertEquals(List.of(true, false, false, true), haveWriters(node));
     }
-  }
-
-  @Test
-  void theAttemptWithoutAWriterIsNotRepeated() throws IOException {
-    assertEquals("UNKNOWN 2", outcome(shop -> shop.put("a", "x"), "400 bad-parameter", "break"));
   }
 
   @Test

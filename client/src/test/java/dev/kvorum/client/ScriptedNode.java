@@ -34,6 +34,8 @@ public final class ScriptedNode implements AutoCloseable {
   /** The answer to questions about routes, which the script doesn't get. That of 0.2.0 at first. */
   public volatile String routes = problem(400, "bad-parameter");
 
+  public volatile boolean closesAfterAnswer;
+
   public final AtomicInteger routeQuestions = new AtomicInteger();
 
   /** Connections on which nothing arrives any more, as after a NAT has forgotten them. */
@@ -166,6 +168,9 @@ public final class ScriptedNode implements AutoCloseable {
         }
         if (!answer.equals(SILENCE)) {
           client.getOutputStream().write(answer.getBytes(StandardCharsets.ISO_8859_1));
+          if (closesAfterAnswer && !isForRoutes) {
+            return;
+          }
         }
       }
     } catch (IOException gone) {

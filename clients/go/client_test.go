@@ -1,0 +1,111 @@
+package kvorum_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"kvorum.dev/kvorum"
+)
+
+// lines answers a batch; each is "200" or a status with a type.
+func lines(results ...string) string {
+	text := answer("no lines")
+	for _, result := range results {
+		status, kind, _ := strings.Cut(result, " ")
+		text += fmt.Sprintf("{\"status\":%s,\"type\":\"urn:kvorum:problem:%s\"}\n", status, kind)
+	}
+	return text + "{\"failed\":0}\n"
+}
+
+func TestABatchRepeatsOnlyItsOpenLines(t *testing.T) {
+	node := startNode(t,
+		lines("200", "507 disk-full", "503 busy", "504 outcome-unknown", "504 outcome-unknown", "503 busy"),
+		lines("200", "507 disk-full", "503 busy", "503 busy"),
+		answer("403 forbidden"))
+	var ops []kvorum.Op
+	for _, key := range "abcde" {
+		ops = append(ops, kvorum.OpAdd(string(key), 1))
+	}
+	results, err := node.keyspace(t).Batch(t.Context(), append(ops, kvorum.OpGet("f"))...)
+	is(t, err, kvorum.ErrOutcomeUnknown)
+	for i, want := range []string{"ok", "not done: disk-full", "ok", "unknown", "unknown", "not done: forbidden"} {
+		equal(t, outcome(results[i].Err), want)
+	}
+	for i, r := range node.requests() {
+		equal(t, strings.Count(r.body, "\n"), 6-2*i)
+		equal(t, strings.HasSuffix(r.URL.Query().Get("writer"), ".1"), true)
+	}
+}
+
+func TestASilentEndpointIsAvoided(t *testing.T) {
+	t.Parallel()
+	silent, sound := startNode(t, "silence"), startNode(t, answer("ok put"))
+	shop := connect(t, kvorum.Config{Endpoints: []string{silent.url, sound.url}})
+	for range 10 {
+		must(shop.Put(t.Context(), "a", nil))
+	}
+	equal(t, len(silent.requests()), 1)
+	equal(t, strings.HasSuffix(sound.requests()[9].URL.Query().Get("writer"), ".10"), true)
+}
+
+func TestACancelledWriteIsUnknownOnlyIfItWasSent(t *testing.T) {
+	node := startNode(t, "silence")
+	ctx, cancel := context.WithCancel(t.Context())
+	go func() {
+		for len(node.requests()) == 0 {
+			time.Sleep(time.Millisecond)
+		}
+		cancel()
+	}()
+	_, err := node.keyspace(t).Put(ctx, "a", nil)
+	is(t, err, context.Canceled)
+	is(t, err, kvorum.ErrOutcomeUnknown)
+	equal(t, errOf(node.keyspace(t).Put(ctx, "a", nil)), context.Canceled)
+}
+
+func TestALockWithoutRenewalsIsLostBeforeItsTTL(t *testing.T) {
+	t.Parallel()
+	const ttl = 8 * time.Second
+	expiry := time.After(ttl)
+	lock := must(startNode(t, answer("ok put"), "silence").keyspace(t).Lock(t.Context(), "a", ttl))
+	select {
+	case <-lock.Context().Done():
+		is(t, context.Cause(lock.Context()), kvorum.ErrLockLost)
+	case <-expiry:
+		t.Error("the lock still counts as held")
+	}
+}
+
+func TestATransactionDoesNotCommitAfterAFailedRead(t *testing.T) {
+	node := startNode(t, answer("403 forbidden"), answer("ok atomic"))
+	err := node.keyspace(t).Transact(t.Context(), func(tx *kvorum.Tx) error {
+		value, _ := tx.Get("a")
+		tx.Put("a", value)
+		return nil
+	})
+	equal(t, outcome(err), "not done: forbidden")
+}
+
+func TestBadInputSendsNothing(t *testing.T) {
+	node := startNode(t, answer("ok put"))
+	shop, ctx := node.keyspace(t), t.Context()
+	for i, err := range []error{
+		errOf(shop.Put(ctx, "a", nil, kvorum.IdempotencyKey("a\r\nHost: b"))),
+		errOf(shop.Get(ctx, "a", kvorum.IfAbsent())),
+		errOf(shop.Batch(ctx, kvorum.OpAdd("a", 1), kvorum.OpAdd("a", 1))),
+		errOf(shop.Atomic(ctx, kvorum.OpGet("a"), kvorum.OpAdd("b", 1))),
+		errOf(shop.Atomic(ctx, kvorum.OpDelete("a", kvorum.IdempotencyKey("k")))),
+		errOf(shop.Lock(ctx, "a", 15)),
+		errOf(kvorum.New(kvorum.Config{Endpoints: []string{"ftp://a"}})),
+		errOf(kvorum.New(kvorum.Config{Token: "kvt_" + strings.Repeat("0", 86)})),
+		errOf(kvorum.New(kvorum.Config{Timeout: time.Hour})),
+	} {
+		if err == nil {
+			t.Errorf("input %d is accepted", i)
+		}
+	}
+	equal(t, len(node.requests()), 0)
+}

@@ -1,0 +1,78 @@
+package kvorum
+
+import (
+	"context"
+	"strconv"
+	"time"
+)
+
+// A Keyspace reads and writes keys.
+type Keyspace struct {
+	client *Client
+	name   string // escaped for a path
+}
+
+// An ETag is the version of a key. Each write but a touch raises it. It is 0 where a proxy has
+// removed it.
+type ETag uint64
+
+// An Entry is a key with its value.
+type Entry struct {
+	Key   string
+	Value []byte
+	ETag  ETag
+	TTL   time.Duration // the time that is left; 0 if the key doesn't expire, and in a watch
+}
+
+// Int reads the value as a counter.
+func (e Entry) Int() (int64, error) { return strconv.ParseInt(string(e.Value), 10, 64) }
+
+// Get fails with [ErrNotFound] if there is no such key. It takes [Stale].
+func (k *Keyspace) Get(ctx context.Context, key string, options ...Option) (Entry, error) {
+	return k.do(ctx, Op{"get", key, nil, options}, &call{})
+}
+
+// Put sets a key, and removes its earlier TTL. It takes [TTL] and a condition such as [IfMatch].
+func (k *Keyspace) Put(ctx context.Context, key string, value []byte, options ...Option) (ETag, error) {
+	entry, err := k.do(ctx, OpPut(key, value, options...), &call{})
+	return entry.ETag, err
+}
+
+// Delete fails with [ErrNotFound] if there is no such key. It takes a condition.
+func (k *Keyspace) Delete(ctx context.Context, key string, options ...Option) error {
+	_, err := k.do(ctx, OpDelete(key, options...), &call{})
+	return err
+}
+
+// Touch gives a key a new TTL, and keeps its ETag. It fails with [ErrNotFound] if there is no such
+// key, and takes a condition.
+func (k *Keyspace) Touch(ctx context.Context, key string, ttl time.Duration, options ...Option) error {
+	_, err := k.do(ctx, OpTouch(key, ttl, options...), &call{})
+	return err
+}
+
+// Add adds to a counter, and returns the sum. A missing key counts as 0. It takes [Min], [Max], [TTL]
+// and a condition.
+func (k *Keyspace) Add(ctx context.Context, key string, amount int64, options ...Option) (int64, error) {
+	entry, err := k.do(ctx, OpAdd(key, amount, options...), &call{})
+	if err != nil {
+		return 0, err
+	}
+	return entry.Int()
+}
+
+func (k *Keyspace) do(ctx context.Context, op Op, c *call) (result Entry, err error) {
+	if err := op.addTo(c, k.name); err != nil {
+		return result, err
+	}
+	c.read = func(a *answer) *Error {
+		entry, ok := a.entry(op)
+		if !ok {
+			return a.foreign()
+		}
+		result = entry
+		return nil
+	}
+	err = k.run(ctx, c)
+	return result, err
+}

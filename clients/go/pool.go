@@ -1,0 +1,159 @@
+package kvorum
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"net/url"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	avoidSilent   = 30 * time.Second
+	avoidRefusing = time.Second
+)
+
+type endpoint struct {
+	url *url.URL
+
+	// The pool's mutex guards these.
+	idle     []*conn
+	failedAt time.Time
+	avoidFor time.Duration
+}
+
+// A pool chooses endpoints, and keeps their idle connections.
+type pool struct {
+	endpoints []*endpoint
+	cas       *credential[*x509.CertPool]
+	tlsName   string
+	closed    atomic.Bool
+
+	mu   sync.Mutex
+	next int
+}
+
+func newPool(config Config) (*pool, error) {
+	texts := config.Endpoints
+	if len(texts) == 0 {
+		texts = []string{"127.0.0.1:8081", "127.0.0.1:8082", "127.0.0.1:8083"}
+	}
+	p := &pool{tlsName: config.TLSName, next: rand.IntN(len(texts))}
+	for i, text := range texts {
+		if !strings.Contains(text, "://") {
+			text = "http://" + text
+		}
+		u, err := url.Parse(strings.TrimRight(text, "/"))
+		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || strings.ContainsAny(text, "@?#") {
+			return nil, fmt.Errorf("endpoint %d is no URL like https://kv.example.org:8443", i+1)
+		}
+		if u.Scheme == "https" && p.cas == nil {
+			if p.cas, err = loadCredential(config.CAFile, config.CA, parseCAs); err != nil {
+				return nil, fmt.Errorf("the CA: %w", err)
+			}
+		}
+		p.endpoints = append(p.endpoints, &endpoint{url: u})
+	}
+	return p, nil
+}
+
+// choose takes the endpoints in turn. If all have failed lately, it takes the one that failed first.
+func (p *pool) choose() *endpoint {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	best := p.endpoints[0]
+	for range p.endpoints {
+		p.next = (p.next + 1) % len(p.endpoints)
+		e := p.endpoints[p.next]
+		if e.avoidFor == 0 {
+			return e
+		}
+		if time.Since(e.failedAt) >= e.avoidFor {
+			best = e
+			break
+		}
+		if e.failedAt.Before(best.failedAt) {
+			best = e
+		}
+	}
+	best.failedAt = time.Now() // one call finds out whether it is back
+	return best
+}
+
+// report notes how an attempt has ended; failure is nil for a success.
+func (p *pool) report(e *endpoint, failure *Error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if failure == nil || !failure.isTransient() {
+		e.avoidFor = 0
+		return
+	}
+	e.failedAt, e.avoidFor = time.Now(), avoidRefusing
+	if failure.Status == 0 {
+		e.avoidFor = avoidSilent
+	}
+	if failure.isOutage() {
+		e.closeIdle() // behind a Service, a new connection may reach another node
+	}
+}
+
+func (p *pool) borrow(ctx context.Context, e *endpoint, timeout time.Duration) (*conn, error) {
+	for c := p.takeIdle(e); c != nil; c = p.takeIdle(e) {
+		if c.isUsable() {
+			return c, nil
+		}
+		c.close()
+	}
+	var config *tls.Config
+	port := "80"
+	if e.url.Scheme == "https" {
+		port = "443"
+		config = &tls.Config{RootCAs: p.cas.get(0), ServerName: cmp.Or(p.tlsName, e.url.Hostname())}
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	return dial(ctx, net.JoinHostPort(e.url.Hostname(), cmp.Or(e.url.Port(), port)), config)
+}
+
+func (p *pool) takeIdle(e *endpoint) (c *conn) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if last := len(e.idle) - 1; last >= 0 {
+		c, e.idle = e.idle[last], e.idle[:last]
+	}
+	return c
+}
+
+func (p *pool) giveBack(e *endpoint, c *conn) {
+	c.usedAt = time.Now()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	e.idle = append(e.idle, c)
+	if oldest := e.idle[0]; p.closed.Load() || c.usedAt.Sub(oldest.usedAt) > maxIdle {
+		oldest.close()
+		e.idle = e.idle[1:]
+	}
+}
+
+func (p *pool) close() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.closed.Store(true)
+	for _, e := range p.endpoints {
+		e.closeIdle()
+	}
+}
+
+func (e *endpoint) closeIdle() {
+	for _, c := range e.idle {
+		c.close()
+	}
+	e.idle = nil
+}

@@ -1,0 +1,158 @@
+package kvorum
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"maps"
+	"slices"
+	"time"
+)
+
+// A Tx collects the reads and writes of one run of a transaction, on up to 512 keys. It is for one
+// goroutine.
+type Tx struct {
+	keyspace *Keyspace
+	get      func(key string) (Entry, error)
+	reads    map[string]Result
+	writes   map[string]Op // nil when the function has returned
+	err      error         // forbids the commit, even if the function ignores it
+}
+
+// Transact runs a function as if nobody else used its keys meanwhile. Its writes take effect together
+// when it returns nil. If a key that it has read has changed, it runs again, so it should have no other
+// effects. When that lasts until the timeout, Transact fails with [ErrConditionFailed].
+//
+// An error of the function writes nothing, and is returned if its reads were of one moment.
+func (k *Keyspace) Transact(ctx context.Context, function func(*Tx) error) error {
+	deadline, turns := deadlineOf(ctx, k.client.timeout), k.client.turns
+	conflict, err := k.runOnce(ctx, function, func(key string) (Entry, error) {
+		turns.take(ctx, key, deadline)()
+		return k.Get(ctx, key)
+	})
+	if conflict == nil {
+		return err
+	}
+	defer turns.take(ctx, conflict.Key, deadline)()
+	var pauses backoff
+	for pause := time.Duration(0); conflict != nil; pause = pauses.next() / 8 {
+		if stop := sleepBefore(ctx, deadline, pause); stop != nil {
+			return fmt.Errorf("kvorum: others keep changing the keys of the transaction: %w: %w", stop, conflict)
+		}
+		conflict, err = k.runOnce(ctx, function, func(key string) (Entry, error) { return k.Get(ctx, key) })
+	}
+	return err
+}
+
+func (k *Keyspace) runOnce(ctx context.Context, function func(*Tx) error, get func(string) (Entry, error)) (conflict *Error, err error) {
+	writes := map[string]Op{}
+	tx := &Tx{keyspace: k, get: get, reads: map[string]Result{}, writes: writes}
+	err = function(tx)
+	tx.writes = nil
+	if tx.err != nil || errors.Is(err, ErrOutcomeUnknown) {
+		return nil, cmp.Or(err, tx.err)
+	}
+	if err != nil {
+		clear(writes)
+	}
+	_, failed := k.Atomic(ctx, commitOps(tx.reads, writes)...)
+	if errors.Is(failed, ErrConditionFailed) {
+		return lastAttempt(failed), nil
+	}
+	return nil, cmp.Or(failed, err)
+}
+
+func commitOps(reads map[string]Result, writes map[string]Op) (ops []Op) {
+	if len(writes) == 0 && len(reads) < 2 {
+		return nil // a single read is of one moment
+	}
+	for key, read := range reads {
+		unchanged := IfMatch(read.ETag)
+		if read.Err != nil {
+			unchanged = IfAbsent()
+		}
+		if write, ok := writes[key]; ok {
+			write.options = append(write.options, unchanged)
+			writes[key] = write
+		} else {
+			ops = append(ops, OpCheck(key, unchanged))
+		}
+	}
+	return slices.AppendSeq(ops, maps.Values(writes))
+}
+
+// Get returns a value or [ErrNotFound]. It sees the transaction's own writes.
+func (tx *Tx) Get(key string) ([]byte, error) {
+	switch write := tx.writes[key]; write.kind {
+	case "put":
+		return slices.Clone(write.value), nil
+	case "delete":
+		return nil, ErrNotFound
+	}
+	read := tx.read(key)
+	return slices.Clone(read.Value), read.Err
+}
+
+// Put sets a key at the commit. It takes [TTL].
+func (tx *Tx) Put(key string, value []byte, options ...Option) {
+	if slices.ContainsFunc(options, func(option Option) bool { return option.member != "ttl" }) {
+		tx.err = errors.New("kvorum: a put in a transaction takes only TTL")
+	}
+	tx.write(OpPut(key, slices.Clone(value), slices.Clone(options)...))
+}
+
+// Delete removes a key at the commit. The key need not exist.
+func (tx *Tx) Delete(key string) { tx.write(OpDelete(key)) }
+
+// Require makes the transaction fail with [ErrLockLost] unless the lock is held at the commit.
+func (tx *Tx) Require(lock *Lock) {
+	if lock.keyspace.name != tx.keyspace.name {
+		tx.err = errors.New("kvorum: the lock is in another keyspace than the transaction")
+	} else if tx.read(lock.key).ETag != lock.etag {
+		tx.err = cmp.Or(tx.err, ErrLockLost)
+	}
+}
+
+func (tx *Tx) write(op Op) {
+	if tx.writes == nil {
+		panic("kvorum: the function of this transaction has returned")
+	}
+	tx.writes[op.key] = op
+}
+
+func (tx *Tx) read(key string) Result {
+	read, ok := tx.reads[key]
+	if !ok {
+		if read.Entry, read.Err = tx.get(key); read.Err == nil && read.ETag == 0 {
+			read.Err = errNoETag
+		}
+		if !errors.Is(read.Err, ErrNotFound) {
+			tx.err = cmp.Or(tx.err, read.Err)
+		}
+		tx.reads[key] = read
+	}
+	return read
+}
+
+// Pauses alone would starve the loser of a conflict, as the winner begins its next transaction at
+// once. So the loser takes the turn at that key, and first runs wait before they read it.
+type turns []semaphore
+
+func newTurns() turns {
+	all := make(turns, 256)
+	for i := range all {
+		all[i] = make(semaphore, 1)
+	}
+	return all
+}
+
+// take goes on without the turn after half of the time.
+func (t turns) take(ctx context.Context, key string, deadline time.Time) (release func()) {
+	turn := t[crc32.ChecksumIEEE([]byte(key))%uint32(len(t))]
+	if turn.acquire(ctx, time.Until(deadline)/2) != nil {
+		return func() {}
+	}
+	return turn.release
+}

@@ -1,0 +1,153 @@
+"""The blocking client. Its methods have the signatures and the documentation of those for asyncio."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
+from functools import wraps
+from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
+
+from ._client import AsyncKeyspace
+from ._config import Config
+from ._lock import AsyncLock
+from ._operations import Entry
+from ._runtime import Threads, finish
+from ._sender import Sender
+from ._transaction import AsyncTransaction
+from ._watch import AsyncWatch, Event
+
+P = ParamSpec("P")
+T = TypeVar("T")
+R = TypeVar("R")
+
+
+class _Wrapper(Generic[T]):
+    def __init__(self, inner: T) -> None:
+        self._inner = inner
+
+
+def _converted(method: Callable[Concatenate[Any, P], T], convert: Callable[[T], R]) -> Callable[Concatenate[Any, P], R]:
+    @wraps(method)
+    def call(self: _Wrapper[Any], /, *args: P.args, **kwargs: P.kwargs) -> R:
+        return convert(method(self._inner, *args, **kwargs))
+
+    return call
+
+
+def _blocking(method: Callable[Concatenate[Any, P], Coroutine[Any, Any, T]]) -> Callable[Concatenate[Any, P], T]:
+    return _converted(method, lambda call: finish(call))
+
+
+def _same(method: Callable[Concatenate[Any, P], T]) -> Callable[Concatenate[Any, P], T]:
+    return _converted(method, lambda result: result)
+
+
+async def _next(items: AsyncIterator[T]) -> T | None:
+    return await anext(items, None)
+
+
+def _entries(items: AsyncIterator[Entry]) -> Iterator[Entry]:
+    while entry := finish(_next(items)):
+        yield entry
+
+
+class Watch(_Wrapper[AsyncWatch]):
+    __doc__ = AsyncWatch.__doc__
+
+    close = _blocking(AsyncWatch.aclose)
+
+    def __enter__(self) -> Watch:
+        finish(self._inner.__aenter__())
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def __iter__(self) -> Watch:
+        return self
+
+    def __next__(self) -> Event:
+        if event := finish(_next(self._inner)):
+            return event
+        raise StopIteration
+
+
+class Lock(_Wrapper[AsyncLock]):
+    __doc__ = AsyncLock.__doc__
+
+    check = _same(AsyncLock.check)
+    wait_lost = _blocking(AsyncLock.wait_lost)
+
+    @property
+    def etag(self) -> int:
+        """See `AsyncLock.etag`."""
+        return self._inner.etag
+
+    @property
+    def held(self) -> bool:
+        """See `AsyncLock.held`."""
+        return self._inner.held
+
+    def __enter__(self) -> Lock:
+        finish(self._inner.__aenter__())
+        return self
+
+    def __exit__(self, raised: type[BaseException] | None, *_: object) -> None:
+        finish(self._inner.__aexit__(raised))
+
+
+class Transaction(_Wrapper[AsyncTransaction]):
+    __doc__ = AsyncTransaction.__doc__
+
+    get = _blocking(AsyncTransaction.get)
+    put = _same(AsyncTransaction.put)
+    delete = _same(AsyncTransaction.delete)
+
+    def require(self, lock: Lock) -> None:
+        """See `AsyncTransaction.require`."""
+        finish(self._inner.require(lock._inner))
+
+
+class Keyspace(_Wrapper[AsyncKeyspace]):
+    __doc__ = AsyncKeyspace.__doc__
+
+    get = _blocking(AsyncKeyspace.get)
+    put = _blocking(AsyncKeyspace.put)
+    delete = _blocking(AsyncKeyspace.delete)
+    touch = _blocking(AsyncKeyspace.touch)
+    add = _blocking(AsyncKeyspace.add)
+    batch = _blocking(AsyncKeyspace.batch)
+    atomic = _blocking(AsyncKeyspace.atomic)
+    scan = _converted(AsyncKeyspace.scan, _entries)
+    watch = _converted(AsyncKeyspace.watch, Watch)
+    lock = _converted(AsyncKeyspace.lock, Lock)
+
+    def transact(self, function: Callable[[Transaction], T]) -> T:
+        """See `AsyncKeyspace.transact`."""
+        if inspect.iscoroutinefunction(function):
+            raise TypeError("an async function needs AsyncClient")
+
+        async def run(transaction: AsyncTransaction) -> T:
+            return function(Transaction(transaction))
+
+        return finish(self._inner.transact(run))
+
+
+class Client:
+    """Make one, and share it among threads. It also works in a process that was forked."""
+
+    def __init__(self, config: Config | None = None) -> None:
+        """Without a configuration it takes `Config.from_env()`. The first call connects."""
+        self._sender = Sender(config or Config.from_env(), Threads())
+
+    def keyspace(self, name: str = "default") -> Keyspace:
+        return Keyspace(AsyncKeyspace(self._sender, name))
+
+    def close(self) -> None:
+        finish(self._sender.pool.close())
+
+    def __enter__(self) -> Client:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()

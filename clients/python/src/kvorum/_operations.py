@@ -1,0 +1,169 @@
+"""Operations on one key, as requests and as lines of a batch."""
+
+from __future__ import annotations
+
+import base64
+import json
+import math
+import operator
+import re
+from dataclasses import KW_ONLY, dataclass
+from datetime import timedelta
+from typing import ClassVar
+
+from ._answer import Answer, Row, parse_etag
+from ._sender import Call
+
+Data = str | bytes
+"""A `str` stands for its UTF-8."""
+Seconds = float | timedelta
+
+_SURVIVES_PROXIES = re.compile(rb"(/[\w~:-][\w.~:-]*)+")  # they merge slashes, resolve dots, and decode twice
+_HEADERS = {"ifMatch": "If-Match", "ifNoneMatch": "If-None-Match"}
+
+
+@dataclass(frozen=True)
+class Entry:
+    key: str
+    """Bytes that aren't UTF-8 are escaped as in file names, so you can pass the key back."""
+    value: bytes
+    etag: int
+    """The version: each write but a touch raises it. 0 where a proxy has removed it."""
+    ttl: float | None = None
+    """The seconds that are left."""
+
+    @property
+    def text(self) -> str:
+        return self.value.decode()
+
+
+@dataclass(frozen=True)
+class Operation:
+    """A line of `batch` or `atomic`. The subclasses take the arguments of the keyspace's methods."""
+
+    kind: ClassVar[str]
+    method: ClassVar[str] = "GET"
+
+    key: Data
+    _: KW_ONLY
+    if_match: int | None = None
+    if_absent: bool = False
+    if_exists: bool = False
+
+    @property
+    def is_write(self) -> bool:
+        return self.method != "GET"
+
+
+class Get(Operation):
+    kind = "get"
+
+
+class Check(Operation):
+    """Makes an atomic batch fail unless its condition holds."""
+
+    kind = "check"
+
+
+class Delete(Operation):
+    kind, method = "delete", "DELETE"
+
+
+@dataclass(frozen=True)
+class Put(Operation):
+    kind, method = "put", "PUT"
+    value: Data
+    _: KW_ONLY
+    ttl: Seconds | None = None
+
+
+@dataclass(frozen=True)
+class Touch(Operation):
+    kind, method = "touch", "PATCH"
+    ttl: Seconds
+
+
+@dataclass(frozen=True)
+class Add(Operation):
+    """The value of its result is the sum."""
+
+    kind, method = "add", "PATCH"
+    by: int = 1
+    _: KW_ONLY
+    min: int | None = None
+    max: int | None = None
+    ttl: Seconds | None = None
+
+
+def to_call(operation: Operation, keyspace: str) -> Call:
+    call = Call(operation.method, keyspace, is_write=operation.is_write)
+    if _SURVIVES_PROXIES.fullmatch(path := b"/" + to_bytes(operation.key)):
+        call.path = path.decode()
+    else:
+        call.query["key64"] = to_base64(operation.key)
+    for name, value in _options(operation).items():
+        if name in _HEADERS:
+            call.headers[_HEADERS[name]] = value
+        else:
+            call.query["add" if name == "by" else name] = value
+    if isinstance(operation, Put):
+        call.body = to_bytes(operation.value)
+    return call
+
+
+def to_line(operation: Operation) -> bytes:
+    value = _member("value", operation.value) if isinstance(operation, Put) else {}
+    members = {"op": operation.kind} | _member("key", operation.key) | value | _options(operation)
+    return json.dumps(members, ensure_ascii=False).encode() + b"\n"
+
+
+def _member(name: str, data: Data) -> dict[str, str]:
+    text = to_text(data)
+    return {name: text} if text.isprintable() else {name + "64": to_base64(data)}
+
+
+def _options(operation: Operation) -> dict[str, str]:
+    options = {}
+    if operation.if_match is not None:
+        options["ifMatch"] = f'"{operator.index(operation.if_match)}"'
+    elif operation.if_exists:
+        options["ifMatch"] = "*"
+    if operation.if_absent:
+        options["ifNoneMatch"] = "*"
+    if isinstance(operation, Put | Touch | Add) and operation.ttl is not None:
+        options["ttl"] = "none" if operation.ttl == math.inf else f"{round(to_seconds(operation.ttl) * 1000)}ms"
+    if isinstance(operation, Add):
+        numbers = {"by": operation.by, "min": operation.min, "max": operation.max}
+        options |= {name: str(operator.index(number)) for name, number in numbers.items() if number is not None}
+    return options
+
+
+def entry_of_answer(operation: Operation, answer: Answer) -> Entry:
+    etag, ttl = answer.etag_of_success(operation.kind), answer.headers.get("kvorum-ttl-ms")
+    return Entry(to_text(operation.key), answer.body, etag, int(ttl) / 1000 if ttl else None)
+
+
+def entry_of_row(row: Row) -> Entry:
+    def member(name: str) -> bytes:
+        return to_bytes(row[name]) if name in row else base64.urlsafe_b64decode(row.get(name + "64", "") + "==")
+
+    ttl = row["ttlMs"] / 1000 if "ttlMs" in row else None
+    return Entry(to_text(member("key")), member("value"), parse_etag(row.get("etag", "")), ttl)
+
+
+def to_bytes(data: Data) -> bytes:
+    if not isinstance(data, str | bytes | bytearray | memoryview):
+        raise TypeError(f"keys and values are str or bytes, not {type(data).__name__}")
+    return data.encode(errors="surrogateescape") if isinstance(data, str) else bytes(data)
+
+
+def to_text(data: Data) -> str:
+    return to_bytes(data).decode(errors="surrogateescape")
+
+
+def to_base64(data: Data) -> str:
+    return base64.urlsafe_b64encode(to_bytes(data)).decode().rstrip("=")
+
+
+def to_seconds(time: Seconds) -> float:
+    return time.total_seconds() if isinstance(time, timedelta) else time + 0.0

@@ -10,9 +10,6 @@ import (
 	"time"
 )
 
-// After so long without a byte, a call that may be repeated goes to another node.
-const defaultMaxSilence = 4 * time.Second
-
 // A call is one request with all its attempts.
 type call struct {
 	method, path string
@@ -30,7 +27,7 @@ type call struct {
 	lockTimeout time.Duration
 
 	deadline   time.Time
-	maxSilence time.Duration
+	maxSilence time.Duration // after it, a call that may be repeated goes to another node
 	writer     string
 	inDoubt    bool // an attempt may have been applied, and only a node's result ends that doubt
 }
@@ -40,7 +37,7 @@ func (c *call) isRepeatable() bool { return !c.isWrite || c.isIdempotent || c.wr
 func (k *Keyspace) run(ctx context.Context, c *call) error {
 	client := k.client
 	c.deadline = deadlineOf(ctx, cmp.Or(c.lockTimeout, client.timeout))
-	c.maxSilence = cmp.Or(c.lockTimeout/4, defaultMaxSilence)
+	c.maxSilence = min(max(time.Until(c.deadline)/3, 500*time.Millisecond), 4*time.Second)
 	if c.lockTimeout == 0 && c.openStream == nil {
 		// A later start would likely end with an unknown outcome.
 		if err := client.calls.acquire(ctx, time.Until(c.deadline)*3/4); err != nil {
@@ -83,10 +80,10 @@ func (client *Client) repeat(ctx context.Context, c *call) error {
 			return stop
 		}
 
-		token := client.token.get(reloadInterval)
+		token, began := client.token.get(reloadInterval), time.Now()
 		failure = client.attempt(ctx, c, e, token)
 		if ctx.Err() != context.Canceled {
-			client.pool.report(e, failure)
+			client.pool.report(e, began, failure)
 		}
 		if failure == nil {
 			return nil
@@ -105,7 +102,7 @@ func (client *Client) repeat(ctx context.Context, c *call) error {
 		default:
 			return unknownIf(c.inDoubt, failure)
 		}
-		if failure.Type == "in-transaction" { // each attempt begins at the end of the key's queue
+		if failure.Type == "in-transaction" && c.lockTimeout == 0 { // each attempt begins at the end of the key's queue
 			c.maxSilence = time.Minute
 		}
 	}
@@ -130,18 +127,18 @@ func (client *Client) attempt(ctx context.Context, c *call, e *endpoint, token s
 	if err == nil {
 		err = a.readBody()
 	}
-	if stopClosing() && err == nil && !response.Close {
+	var failure *Error
+	if err != nil {
+		failure = noAnswer(err, false)
+	} else if failure = a.problem(); failure == nil {
+		failure = c.read(&a)
+	}
+	if stopClosing() && (failure == nil || !failure.isOutage()) && !response.Close {
 		client.pool.giveBack(e, conn)
 	} else {
 		conn.close()
 	}
-	if err != nil {
-		return noAnswer(err, false)
-	}
-	if problem := a.problem(); problem != nil {
-		return problem
-	}
-	return c.read(&a)
+	return failure
 }
 
 // send tells the node to give up shortly before the client would, so that its answer arrives.

@@ -3,6 +3,8 @@ package kvorum_test
 import (
 	"context"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -43,7 +45,7 @@ func TestABatchRepeatsOnlyItsOpenLines(t *testing.T) {
 func TestASilentEndpointIsAvoided(t *testing.T) {
 	t.Parallel()
 	silent, sound := startNode(t, "silence"), startNode(t, answer("ok put"))
-	shop := connect(t, kvorum.Config{Endpoints: []string{silent.url, sound.url}})
+	shop := connect(t, kvorum.Config{Endpoints: []string{silent.url, sound.url}, Timeout: 4 * time.Second})
 	for range 10 {
 		must(shop.Put(t.Context(), "a", nil))
 	}
@@ -69,7 +71,7 @@ func TestACancelledWriteIsUnknownOnlyIfItWasSent(t *testing.T) {
 func TestALockWithoutRenewalsIsLostBeforeItsTTL(t *testing.T) {
 	t.Parallel()
 	const ttl = 8 * time.Second
-	expiry := time.After(ttl)
+	expiry := time.After(ttl * 4 / 5)
 	lock := must(startNode(t, answer("ok put"), "silence").keyspace(t).Lock(t.Context(), "a", ttl))
 	select {
 	case <-lock.Context().Done():
@@ -77,6 +79,34 @@ func TestALockWithoutRenewalsIsLostBeforeItsTTL(t *testing.T) {
 	case <-expiry:
 		t.Error("the lock still counts as held")
 	}
+}
+
+func TestAWaiterFreesTheLockThatItsLostRequestHasTaken(t *testing.T) {
+	node := startNode(t, answer("break"), answer("wait an hour"), "the first value", answer("ok delete"), answer("ok put"))
+	must(node.keyspace(t).Lock(t.Context(), "a", time.Hour))
+	equal(t, node.requests()[3].Method, "DELETE")
+}
+
+func TestAFrozenNodeBehindAServiceCostsOnlyItsConnections(t *testing.T) {
+	frozen, thaw := make(chan bool), make(chan bool)
+	var addresses []string
+	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if addresses = append(addresses, r.RemoteAddr); len(addresses) == 1 {
+			close(frozen)
+			<-thaw
+			panic(http.ErrAbortHandler)
+		}
+		w.Header().Set("ETag", `"7"`)
+	}))
+	shop := connect(t, kvorum.Config{Endpoints: []string{service.URL}})
+	go func() {
+		<-frozen
+		must(shop.Put(t.Context(), "b", nil))
+		close(thaw)
+	}()
+	must(shop.Put(t.Context(), "a", nil))
+	service.Close()
+	equal(t, addresses[2], addresses[1])
 }
 
 func TestATransactionDoesNotCommitAfterAFailedRead(t *testing.T) {

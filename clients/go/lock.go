@@ -3,10 +3,13 @@ package kvorum
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -16,44 +19,52 @@ import (
 // A process may be paused, and go on after another has taken the lock. So fence writes with
 // [Lock.Check], [Tx.Require] or [Lock.ETag].
 type Lock struct {
-	keyspace *Keyspace
-	key      string
-	ttl      time.Duration
-	etag     ETag
-	ctx      context.Context
-	end      context.CancelCauseFunc
-	unlock   func() error
+	keyspace  *Keyspace
+	key       string
+	ttl       time.Duration
+	etag      ETag
+	ctx       context.Context
+	end       context.CancelCauseFunc
+	unlock    func() error
+	heldUntil atomic.Pointer[time.Time]
 }
 
 // Lock waits until it has the lock, through outages too. The context ends only the wait. Waiters get
 // the lock in no particular order, and that of a dead holder after its TTL.
 func (k *Keyspace) Lock(ctx context.Context, key string, ttl time.Duration) (*Lock, error) {
 	var pauses backoff
-	inDoubt := false
-	for {
-		lock, err := k.TryLock(ctx, key, ttl)
-		if err == nil {
-			return lock, nil
-		}
-		if unknown, ok := err.(*OutcomeUnknownError); ok {
-			inDoubt, err = true, unknown.Err
-		}
-		if last := lastAttempt(err); err != ErrLocked && (last == nil || !last.isTransient()) {
-			return nil, unknownIf(inDoubt, err)
+	for holder := newHolder(); ; {
+		lock, err := k.tryLock(ctx, key, ttl, holder)
+		if last := lastAttempt(err); last != nil && last.isTransient() {
+			slog.Warn("kvorum: a lock has no node, and keeps trying", "error", err)
+		} else if err != ErrLocked {
+			return lock, err
 		}
 		for isHeld := true; isHeld; { // a read costs less than a write that fails
 			if stop := sleep(ctx, pauses.next()); stop != nil {
-				return nil, unknownIf(inDoubt, fmt.Errorf("%w: %w", stop, err))
+				return nil, fmt.Errorf("%w: %w", stop, err)
 			}
-			_, missing := k.Get(ctx, key)
-			isHeld = missing == nil || ctx.Err() != nil
+			found, missing := k.Get(ctx, key)
+			isHeld = missing == nil || errors.Is(missing, context.DeadlineExceeded) && err == ErrLocked
+			if string(found.Value) == holder { // a request whose answer was lost has taken it
+				isHeld = k.Delete(ctx, key, IfMatch(found.ETag)) != nil
+			}
 		}
 	}
 }
 
-// TryLock fails with [ErrLocked] if the lock is held. After [ErrOutcomeUnknown] the lock may stay taken
-// until its TTL. To avoid that, a request that is under way outlasts the context.
+// TryLock fails with [ErrLocked] if the lock is held. After another error, of Lock too, the lock may
+// stay taken until its TTL.
 func (k *Keyspace) TryLock(ctx context.Context, key string, ttl time.Duration) (*Lock, error) {
+	return k.tryLock(ctx, key, ttl, newHolder())
+}
+
+func newHolder() string {
+	host, _ := os.Hostname()
+	return fmt.Sprintf("process %d on %s (%s)", os.Getpid(), host, rand.Text())
+}
+
+func (k *Keyspace) tryLock(ctx context.Context, key string, ttl time.Duration, holder string) (*Lock, error) {
 	if ttl < time.Second || ttl == NoTTL {
 		return nil, errors.New("kvorum: a lock needs a TTL of at least a second")
 	}
@@ -63,21 +74,28 @@ func (k *Keyspace) TryLock(ctx context.Context, key string, ttl time.Duration) (
 	l := &Lock{keyspace: k, key: key, ttl: ttl}
 	l.ctx, l.end = context.WithCancelCause(context.WithoutCancel(ctx))
 	l.unlock = sync.OnceValue(l.release)
-	host, _ := os.Hostname()
-	sentAt := time.Now()
-	taken, err := l.send(l.ctx, OpPut(key, fmt.Appendf(nil, "process %d on %s", os.Getpid(), host), IfAbsent(), TTL(ttl)))
-	l.etag = taken.ETag
-	switch {
-	case errors.Is(err, ErrConditionFailed):
-		return nil, ErrLocked
-	case err != nil:
-		return nil, err
-	case l.etag == 0:
-		return nil, &OutcomeUnknownError{errNoETag}
-	case ctx.Err() != nil:
-		return nil, unknownIf(l.Unlock() != nil, ctx.Err())
+	taken := make(chan error)
+	go func() { // it outlasts the context, to free a lock that nobody waits for any more
+		err := l.extend(l.ctx, OpPut(key, []byte(holder), IfAbsent(), TTL(ttl)))
+		select {
+		case taken <- err:
+		case <-ctx.Done():
+			if err == nil {
+				l.Unlock()
+			}
+		}
+	}()
+	select {
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	case err := <-taken:
+		if errors.Is(err, ErrConditionFailed) {
+			return nil, ErrLocked
+		} else if err != nil {
+			return nil, err
+		}
 	}
-	go l.renew(sentAt)
+	go l.renew()
 	return l, nil
 }
 
@@ -89,36 +107,52 @@ func (l *Lock) Check() Op { return OpCheck(l.key, IfMatch(l.etag)) }
 
 // Context ends with Unlock, or with the cause [ErrLockLost]: when the key was changed, or after three
 // fifths of the TTL without a renewal.
-func (l *Lock) Context() context.Context { return l.ctx }
+func (l *Lock) Context() context.Context {
+	if time.Now().After(*l.heldUntil.Load()) { // after a pause, the caller may run before the renewals
+		l.end(fmt.Errorf("%w: it was not renewed in time", ErrLockLost))
+	}
+	return l.ctx
+}
 
 // Unlock frees the lock, and returns [ErrLockLost] if it was lost before. Further calls do nothing.
 func (l *Lock) Unlock() error { return l.unlock() }
 
 func (l *Lock) release() error {
+	loss := context.Cause(l.Context())
 	l.end(nil)
 	_, err := l.send(context.WithoutCancel(l.ctx), OpDelete(l.key, IfMatch(l.etag)))
-	if cause := context.Cause(l.ctx); errors.Is(cause, ErrLockLost) {
-		return cause
-	}
-	return cmp.Or(lossBy(err), err)
+	return cmp.Or(loss, lossBy(err), err)
 }
 
-// renew counts from the sending of a request. Otherwise a late answer would prolong a lock that
-// another has by then.
-func (l *Lock) renew(sentAt time.Time) {
-	for {
-		inTime, cancel := context.WithDeadline(l.ctx, sentAt.Add(l.ttl/5*3))
-		err := errors.New("this process didn't run for a while")
-		for pause := time.Until(sentAt.Add(l.ttl / 5)); err != nil && lossBy(err) == nil && sleep(inTime, pause) == nil; pause = l.ttl / 50 {
-			sentAt = time.Now()
-			_, err = l.send(inTime, OpTouch(l.key, l.ttl, IfMatch(l.etag)))
+// renew sends a renewal each fifth of the TTL, and soon again after a failure.
+func (l *Lock) renew() {
+	for l.Context().Err() == nil {
+		until := *l.heldUntil.Load()
+		inTime, cancel := context.WithDeadline(l.ctx, until)
+		if sleep(inTime, max(time.Until(until)-l.ttl/5*2, l.ttl/50)) == nil {
+			if loss := lossBy(l.extend(inTime, OpTouch(l.key, l.ttl, IfMatch(l.etag)))); loss != nil {
+				l.end(loss)
+			}
 		}
 		cancel()
-		if err != nil {
-			l.end(cmp.Or(lossBy(err), fmt.Errorf("%w: it was not renewed in time: %v", ErrLockLost, err)))
-			return
+	}
+}
+
+// extend counts from the sending of its request. Otherwise a late answer would prolong a lock that
+// another has by then.
+func (l *Lock) extend(ctx context.Context, op Op) error {
+	until := time.Now().Add(l.ttl / 5 * 3)
+	entry, err := l.send(ctx, op)
+	if err != nil {
+		return err
+	}
+	if l.etag == 0 {
+		if l.etag = entry.ETag; l.etag == 0 {
+			return &OutcomeUnknownError{errNoETag}
 		}
 	}
+	l.heldUntil.Store(&until)
+	return nil
 }
 
 func (l *Lock) send(ctx context.Context, op Op) (Entry, error) {

@@ -88,7 +88,7 @@ func (p *pool) choose() *endpoint {
 }
 
 // report notes how an attempt has ended; failure is nil for a success.
-func (p *pool) report(e *endpoint, failure *Error) {
+func (p *pool) report(e *endpoint, began time.Time, failure *Error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if failure == nil || !failure.isTransient() {
@@ -100,7 +100,7 @@ func (p *pool) report(e *endpoint, failure *Error) {
 		e.avoidFor = avoidSilent
 	}
 	if failure.isOutage() {
-		e.closeIdle() // behind a Service, a new connection may reach another node
+		e.closeIdle(began) // behind a Service, those that have answered since lead to other nodes
 	}
 }
 
@@ -132,14 +132,13 @@ func (p *pool) takeIdle(e *endpoint) (c *conn) {
 }
 
 func (p *pool) giveBack(e *endpoint, c *conn) {
-	c.usedAt = time.Now()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	e.idle = append(e.idle, c)
-	if oldest := e.idle[0]; p.closed.Load() || c.usedAt.Sub(oldest.usedAt) > maxIdle {
-		oldest.close()
-		e.idle = e.idle[1:]
+	c.usedAt, e.idle = time.Now(), append(e.idle, c)
+	if p.closed.Load() {
+		e.closeIdle(c.usedAt)
 	}
+	e.closeIdle(c.usedAt.Add(-maxIdle))
 }
 
 func (p *pool) close() {
@@ -147,13 +146,13 @@ func (p *pool) close() {
 	defer p.mu.Unlock()
 	p.closed.Store(true)
 	for _, e := range p.endpoints {
-		e.closeIdle()
+		e.closeIdle(time.Now())
 	}
 }
 
-func (e *endpoint) closeIdle() {
-	for _, c := range e.idle {
-		c.close()
+func (e *endpoint) closeIdle(usedUntil time.Time) {
+	for len(e.idle) > 0 && !e.idle[0].usedAt.After(usedUntil) {
+		e.idle[0].close()
+		e.idle = e.idle[1:]
 	}
-	e.idle = nil
 }

@@ -69,7 +69,7 @@ func (k *Keyspace) page(ctx context.Context, r Range, position string, left int)
 		return rows, "", err
 	}
 	if r.Snapshot && last < left {
-		return nil, "", errors.New("kvorum: the range is too large for a snapshot")
+		return nil, "", errors.New("kvorum: the range is too large for a snapshot, or the nodes are too slow")
 	}
 	return rows[:last], "cursor=" + url.QueryEscape(rows[last].Cursor) + "&", nil
 }

@@ -1,12 +1,14 @@
 package kvorum_test
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"reflect"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -34,6 +36,9 @@ func startNode(t *testing.T, answers ...string) *scriptedNode {
 		answer := answers[min(len(node.received), len(answers)-1)]
 		node.received = append(node.received, request{r, body})
 		node.mu.Unlock()
+		if answer == "the first value" {
+			answer = strings.TrimSuffix(table.Answers["ok get"], "5") + node.requests()[0].body
+		}
 		conn, _, _ := w.(http.Hijacker).Hijack()
 		defer conn.Close()
 		if answer == "silence" {
@@ -58,7 +63,7 @@ func (n *scriptedNode) keyspace(t *testing.T) *kvorum.Keyspace {
 }
 
 func connect(t *testing.T, config kvorum.Config) *kvorum.Keyspace {
-	config.Timeout = time.Minute // for a busy machine
+	config.Timeout = cmp.Or(config.Timeout, time.Minute) // for a busy machine
 	client := must(kvorum.New(config))
 	t.Cleanup(client.Close)
 	return client.Keyspace("default")

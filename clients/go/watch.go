@@ -55,8 +55,9 @@ type Event struct {
 // from [FromStart] without AllChanges lists the keys again in place of the last.
 func (k *Keyspace) Watch(ctx context.Context, options WatchOptions) (iter.Seq2[Event, error], error) {
 	if options.From = cmp.Or(options.From, "now"); options.From == "now" {
-		deadline := deadlineOf(ctx, k.client.timeout)
-		err := k.follow(ctx, options, deadline, func(event Event) bool {
+		ctx, cancel := context.WithTimeout(ctx, k.client.timeout)
+		defer cancel()
+		err := k.follow(ctx, options, func(event Event) bool {
 			options.From = event.Cursor
 			return event.Type != EventCursor
 		})
@@ -65,7 +66,7 @@ func (k *Keyspace) Watch(ctx context.Context, options WatchOptions) (iter.Seq2[E
 		}
 	}
 	return func(yield func(Event, error) bool) {
-		err := k.follow(ctx, options, time.Time{}, func(event Event) bool {
+		err := k.follow(ctx, options, func(event Event) bool {
 			return event.Type == EventCursor && !options.Cursors || yield(event, nil)
 		})
 		if err != nil {
@@ -75,7 +76,7 @@ func (k *Keyspace) Watch(ctx context.Context, options WatchOptions) (iter.Seq2[E
 }
 
 // follow reads one stream after the other. It returns nil when emit has returned false.
-func (k *Keyspace) follow(ctx context.Context, options WatchOptions, deadline time.Time, emit func(Event) bool) error {
+func (k *Keyspace) follow(ctx context.Context, options WatchOptions, emit func(Event) bool) error {
 	var pauses backoff
 	var connectedAt, rejectedAt time.Time
 	listsAgain := options.From == FromStart && !options.AllChanges
@@ -90,7 +91,7 @@ func (k *Keyspace) follow(ctx context.Context, options WatchOptions, deadline ti
 		}
 		last := lastAttempt(err)
 		switch {
-		case last == nil || !deadline.IsZero() && (events == nil || time.Now().After(deadline)):
+		case last == nil || events == nil && options.From == "now":
 			return err
 		case errors.Is(err, ErrHistoryGone) && listsAgain:
 			options.From = FromStart
@@ -104,7 +105,7 @@ func (k *Keyspace) follow(ctx context.Context, options WatchOptions, deadline ti
 		if stop := sleep(ctx, max(pauses.next(), last.retryAfter)); stop != nil {
 			return stop
 		}
-		if events == nil {
+		if events == nil && !errors.Is(err, ErrHistoryGone) {
 			slog.Warn("kvorum: a watch has no node, and keeps trying", "error", err)
 		}
 	}

@@ -25,13 +25,16 @@ class Handler(BaseHTTPRequestHandler):
     def do_GET(self):
         node, body = self.server, self.rfile.read(int(self.headers.get("Content-Length", 0)))
         text = node.answers[min(len(node.requests), len(node.answers) - 1)]
-        node.requests.append(dict(parse_qsl(urlsplit(self.path).query), method=self.command, body=body))
+        node.requests.append(
+            dict(parse_qsl(urlsplit(self.path).query), method=self.command, body=body, peer=self.client_address)
+        )
         if callable(text):
             text = text()
         if text == "silence":
             self.rfile.read()
         else:
             self.wfile.write(text.encode())
+            self.close_connection = "keep-alive" not in text
 
     do_PUT = do_POST = do_PATCH = do_DELETE = do_GET
 

@@ -10,6 +10,8 @@ from conftest import answer
 import kvorum
 from kvorum import Add, Get, NotDoneError, OutcomeUnknownError
 
+KEPT = answer("ok put").replace("close", "keep-alive\r\nContent-Length: 0")
+
 
 def lines(*results):
     rows = [{"status": int(result[:3]), "type": "urn:kvorum:problem:" + result[4:]} for result in results]
@@ -25,38 +27,63 @@ def test_a_batch_repeats_only_its_open_lines(start_node, connect):
     with pytest.raises(kvorum.BatchError) as failed:
         connect(node.config).batch([*map(Add, "abcde"), Get("f")])
     expected = [kvorum.Entry, NotDoneError, kvorum.Entry, OutcomeUnknownError, OutcomeUnknownError, NotDoneError]
+    assert isinstance(failed.value, OutcomeUnknownError)
     assert list(map(type, failed.value.results)) == expected
     assert [request["body"].count(b"\n") for request in node.requests] == [6, 4, 2]
     assert len({request["writer"] for request in node.requests}) == 1
 
 
-def test_a_broken_endpoint_is_avoided(start_node, connect):
-    broken, sound = start_node(answer("break")), start_node(answer("ok put"))
-    sound.config.endpoints += broken.config.endpoints
+def test_a_silent_endpoint_is_avoided(start_node, connect):
+    silent, sound = start_node("silence"), start_node(answer("ok put"))
+    sound.config.endpoints += silent.config.endpoints
+    sound.config.timeout = 4
     shop = connect(sound.config)
     for _ in range(10):
         shop.put("a", "")
-    assert len(broken.requests) == 1
+    assert len(silent.requests) == 1
     assert sound.requests[-1]["writer"].endswith(".10")
 
 
 @pytest.mark.filterwarnings("ignore:.*fork")
-def test_a_forked_process_has_writers_of_its_own(start_node):
-    node = start_node(answer("ok add"))
-    with kvorum.Client(node.config) as client:
-        client.keyspace().add("a")
-        child = multiprocessing.get_context("fork").Process(target=client.keyspace().add, args=["a"])
+def test_a_forked_process_shares_no_writer_connection_or_lock(start_node):
+    def work():
+        shop.put("a", "")
+        assert not lock.held
+        lock.__exit__(None)
+
+    node = start_node(KEPT, KEPT, answer("ok delete"))
+    with kvorum.Client(node.config) as client, (shop := client.keyspace()).lock("b", ttl=600) as lock:
+        child = multiprocessing.get_context("fork").Process(target=work)
         child.start()
         child.join()
-        client.keyspace().add("a")
-    assert len({request["writer"] for request in node.requests}) == 3
+    taken, forked, released = node.requests
+    assert child.exitcode == 0
+    assert forked["writer"] != released["writer"]
+    assert taken["peer"] == released["peer"] != forked["peer"]
+
+
+def test_a_frozen_node_behind_a_service_costs_only_its_connections(start_node, connect):
+    node = start_node(lambda: shop.put("meanwhile", "") and answer("break"), KEPT)
+    shop = connect(node.config)
+    shop.put("a", "")
+    assert node.requests[1]["peer"] == node.requests[2]["peer"]
+
+
+def test_a_waiter_frees_the_lock_that_its_lost_request_has_taken(start_node, connect):
+    node = start_node(
+        *map(answer, ["break", "wait an hour"]),
+        lambda: answer("ok get")[:-1] + node.requests[0]["body"].decode(),
+        *map(answer, ["ok delete", "404 key-not-found", "ok put", "ok delete"]),
+    )
+    with connect(node.config).lock("a", ttl=600):
+        assert node.requests[3]["method"] == "DELETE"
 
 
 def test_a_lock_without_renewals_is_lost_before_its_ttl(start_node, connect):
     node, began = start_node(answer("ok put"), answer("503 no-leader")), time.monotonic()
     with pytest.raises(kvorum.LockLostError), connect(node.config).lock("a", ttl=6) as lock:
         assert lock.wait_lost()
-        assert time.monotonic() - began < 6
+        assert time.monotonic() - began < 5
         node.answers = [answer("ok delete")]
 
 
@@ -93,6 +120,7 @@ def test_the_blocking_client_works_inside_an_event_loop(start_node):
         lambda shop: shop.put("a", "", ttl="5m"),
         lambda shop: shop.put("a", "", idempotency_key="a\r\nHost: b"),
         lambda shop: shop.add("a", 1.5),
+        lambda shop: shop.put("a", "", if_match=None),
         lambda shop: shop.batch([Add("a"), Add(b"a")]),
         lambda shop: shop.atomic([Get("a"), Add("b")]),
         lambda shop: shop.lock("a", ttl=0),

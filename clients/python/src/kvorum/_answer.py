@@ -26,7 +26,7 @@ class Answer:
     async def read_body(self, deadline: float) -> None:
         body = bytearray()
         async for chunk in self.stream:
-            if body and (time.monotonic() > deadline or len(body) > _MAX_BODY_BYTES):
+            if time.monotonic() > deadline or len(body) > _MAX_BODY_BYTES:
                 raise Failure(self.endpoint, "the answer doesn't end")
             body += chunk
         await self.stream.aclose()

@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator
 
 from ._answer import Answer, Row
-from ._errors import Failure, KvorumError, NotDoneError, unknown_if
+from ._errors import Failure, KvorumError, NotDoneError, OutcomeUnknownError, unknown_if
 from ._operations import Entry, Get, Operation, entry_of_row, to_line, to_text
 from ._sender import Call, Sender
 
@@ -12,10 +12,17 @@ _MAX_BYTES = 1 << 20
 
 
 class BatchError(KvorumError):
-    """Some operations of a batch have failed, and the others were applied."""
+    """Some operations of a batch have failed, and the others were applied.
+
+    It is also an `OutcomeUnknownError` if one of its results is.
+    """
 
     results: list[Entry | KvorumError | None]
     """For each operation its result, a `NotDoneError` or an `OutcomeUnknownError`."""
+
+
+class _UnknownBatchError(BatchError, OutcomeUnknownError):
+    pass
 
 
 class _Line:
@@ -68,7 +75,8 @@ async def send_batch(sender: Sender, keyspace: str, operations: Iterable[Operati
         else:
             stop = await _send_part(sender, keyspace, part)
     if errors := [line.error for line in lines if line.error]:
-        error = BatchError(f"{len(errors)} of {len(lines)} operations have failed; the first: {errors[0]}")
+        kind = _UnknownBatchError if any(isinstance(each, OutcomeUnknownError) for each in errors) else BatchError
+        error = kind(f"{len(errors)} of {len(lines)} operations have failed; the first: {errors[0]}")
         error.results = [line.error or line.entry for line in lines]
         raise error
     return [line.entry for line in lines]

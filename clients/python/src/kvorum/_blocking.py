@@ -105,7 +105,7 @@ class Transaction(_Wrapper[AsyncTransaction]):
 
     def require(self, lock: Lock) -> None:
         """See `AsyncTransaction.require`."""
-        finish(self._inner.require(lock._inner))
+        self._inner.require(lock._inner)
 
 
 class Keyspace(_Wrapper[AsyncKeyspace]):

@@ -16,6 +16,7 @@ from ._config import Config
 from ._errors import NotDoneError
 from ._lock import AsyncLock
 from ._operations import (
+    ANY,
     Add,
     Data,
     Delete,
@@ -82,7 +83,7 @@ class AsyncKeyspace:
         value: Data,
         *,
         ttl: Seconds | None = None,
-        if_match: int | None = None,
+        if_match: int = ANY,
         if_absent: bool = False,
         if_exists: bool = False,
         idempotency_key: str = "",
@@ -91,11 +92,11 @@ class AsyncKeyspace:
         put = Put(key, value, ttl=ttl, if_match=if_match, if_absent=if_absent, if_exists=if_exists)
         return (await self._send(put, idempotency_key)).etag
 
-    async def delete(self, key: Data, *, if_match: int | None = None, idempotency_key: str = "") -> bool:
+    async def delete(self, key: Data, *, if_match: int = ANY, idempotency_key: str = "") -> bool:
         """Returns whether the key existed."""
         return bool(await _or_none(self._send(Delete(key, if_match=if_match), idempotency_key)))
 
-    async def touch(self, key: Data, ttl: Seconds, *, if_match: int | None = None) -> bool:
+    async def touch(self, key: Data, ttl: Seconds, *, if_match: int = ANY) -> bool:
         """Gives a key a new TTL, keeps its ETag, and returns whether it exists."""
         return bool(await _or_none(self._send(Touch(key, ttl, if_match=if_match))))
 
@@ -136,7 +137,7 @@ class AsyncKeyspace:
             position = {"cursor": quote(rows.pop()["cursor"], safe="")} if rows and "cursor" in rows[-1] else {}
             left -= len(rows)
             if snapshot and position and left:
-                raise NotDoneError("the range is too large for a snapshot")
+                raise NotDoneError("the range is too large for a snapshot, or the nodes are too slow")
             for row in rows:
                 yield entry_of_row(row)
 

@@ -12,9 +12,8 @@ class KvorumError(Exception):
     """A node's type of problem, such as "quota-exceeded"; empty for a proxy's answer."""
     key: str = ""
     """That of the operation that has failed in a batch."""
-    transient: bool = False
-    """Whether the cause may pass by itself, as an outage does."""
-    retry_after: float = 0
+    _transient: bool = False
+    _retry_after: float = 0
 
 
 class OutcomeUnknownError(KvorumError):
@@ -93,7 +92,7 @@ class Failure(Exception):
         key = f" for {self.key!r}" if self.key else ""
         error = _CLASSES.get(self.type, NotDoneError)(f"{text.strip()}{key}: {self.detail}")
         error.status, error.type, error.key = self.status, self.type, self.key
-        error.transient, error.retry_after = self.is_transient(), self.retry_after
+        error._transient, error._retry_after = self.is_transient(), self.retry_after
         return error
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import os
+import secrets
 import socket
 import time
 from functools import partial
@@ -14,7 +15,6 @@ from ._errors import (
     KvorumError,
     LockedError,
     LockLostError,
-    NotDoneError,
     OutcomeUnknownError,
     unknown_if,
 )
@@ -30,7 +30,8 @@ class AsyncLock:
     """A context manager for one use. It also excludes `kv lock` and the other clients.
 
     A process may be paused, and go on after another has taken the lock. So fence writes with `check`, `etag` or a
-    transaction's `require`. Leaving the block raises `LockLostError` if the lock was lost.
+    transaction's `require`. Leaving the block raises `LockLostError` if the lock was lost. If entering fails or is
+    interrupted, the lock may stay taken until its TTL.
     """
 
     etag = 0
@@ -40,7 +41,7 @@ class AsyncLock:
         if not 1 <= ttl < math.inf:
             raise ValueError("a lock needs a TTL of at least a second")
         self.key, self._sender, self._keyspace, self._ttl, self._wait = key, sender, keyspace, ttl, wait
-        self._is_used = False
+        self._pid = 0  # of the process that has entered it; one that is forked doesn't hold it
         self._end = ""  # why it is no longer held
         self._ended = sender.runtime.Semaphore(0)
         # When the last request that was granted was sent. Otherwise a late answer would prolong a lost lock.
@@ -64,9 +65,9 @@ class AsyncLock:
         return not self.held
 
     async def __aenter__(self) -> AsyncLock:
-        if self._is_used:
+        if self._pid:
             raise RuntimeError("a lock is for one use: ask the keyspace for another")
-        self._is_used = True
+        self._pid = os.getpid()
         try:
             await self._acquire()
         except BaseException as error:
@@ -77,6 +78,8 @@ class AsyncLock:
         return self
 
     async def __aexit__(self, raised: type[BaseException] | None, *_: object) -> None:
+        if self._pid != os.getpid():
+            return
         loss = "" if self.held else self._end
         self._stop("it is released")
         try:
@@ -91,27 +94,31 @@ class AsyncLock:
 
     async def _acquire(self) -> None:
         deadline, backoff, in_doubt = time.monotonic() + self._wait, pauses(), False
+        holder = f"process {self._pid} on {socket.gethostname()} ({secrets.token_urlsafe(16)})".encode()
         while True:
             obstacle: KvorumError = LockedError(f"the lock {self.key!r} is held")
             try:
-                return await self._sender.runtime.shield(self._take())
+                return await self._sender.runtime.shield(self._take(holder))
             except ConditionFailedError:
                 pass
             except KvorumError as error:
                 obstacle, in_doubt = error, in_doubt or isinstance(error, OutcomeUnknownError)
-                if not error.transient:
-                    deadline = -math.inf
+                if not error._transient:
+                    raise unknown_if(in_doubt, error) from None
+                log.warning("the lock %r has no node: %s", self.key, error)
             while True:  # a read costs less than a write that fails
                 if (left := deadline - time.monotonic()) <= 0:
                     raise unknown_if(in_doubt, obstacle)
                 await self._sender.runtime.sleep(min(next(backoff), left))
                 try:
-                    await self._send(Get(self.key))
-                except NotDoneError:
+                    found = await self._send(Get(self.key))
+                    if found.value == holder:  # a request whose answer was lost has taken it
+                        await self._send(Delete(self.key, if_match=found.etag))
+                except KvorumError:
                     break
 
-    async def _take(self) -> None:
-        holder, sent_at = f"process {os.getpid()} on {socket.gethostname()}", time.monotonic()
+    async def _take(self, holder: bytes) -> None:
+        sent_at = time.monotonic()
         taken = await self._send(Put(self.key, holder, ttl=self._ttl, if_absent=True))
         if not taken.etag:
             raise OutcomeUnknownError(NO_ETAG)
@@ -134,7 +141,7 @@ class AsyncLock:
         left = self._renewed_at + self._ttl * 3 / 5 - time.monotonic()
         if left <= 0 and self.etag:
             self._stop("it was not renewed in time")
-        return 0 if self._end else left
+        return 0 if self._end or self._pid != os.getpid() else left
 
     def _stop(self, reason: str) -> None:
         if not self._end:

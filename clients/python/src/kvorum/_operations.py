@@ -18,6 +18,8 @@ Data = str | bytes
 """A `str` stands for its UTF-8."""
 Seconds = float | timedelta
 
+ANY = -1  # not None, which could be meant as "no such key", and must not drop a condition
+
 _SURVIVES_PROXIES = re.compile(rb"(/[\w~:-][\w.~:-]*)+")  # they merge slashes, resolve dots, and decode twice
 _HEADERS = {"ifMatch": "If-Match", "ifNoneMatch": "If-None-Match"}
 
@@ -46,7 +48,7 @@ class Operation:
 
     key: Data
     _: KW_ONLY
-    if_match: int | None = None
+    if_match: int = ANY
     if_absent: bool = False
     if_exists: bool = False
 
@@ -124,7 +126,7 @@ def _member(name: str, data: Data) -> dict[str, str]:
 
 def _options(operation: Operation) -> dict[str, str]:
     options = {}
-    if operation.if_match is not None:
+    if operation.if_match != ANY:
         options["ifMatch"] = f'"{operator.index(operation.if_match)}"'
     elif operation.if_exists:
         options["ifMatch"] = "*"

@@ -1,6 +1,7 @@
 """Chooses endpoints, and keeps their idle connections."""
 
 import itertools
+import math
 import random
 import re
 import ssl
@@ -13,7 +14,7 @@ import httpx
 
 from ._config import Config, Credential, parse_cas
 from ._errors import Failure
-from ._runtime import Runtime
+from ._runtime import MAX_IDLE, Runtime
 
 _AVOID_SILENT, _AVOID_REFUSING = 30, 1
 _MAX_AGE = 300  # so that new nodes behind a Service get load
@@ -24,6 +25,7 @@ class Connection(NamedTuple):
 
     transport: httpx.AsyncBaseTransport
     opened_at: float
+    used_at: float = 0
 
 
 class Endpoint:
@@ -35,14 +37,10 @@ class Endpoint:
         self.idle: deque[Connection] = deque()
         self.failed_at, self.avoid_for = 0.0, 0
 
-    def take_idle(self) -> Connection | None:
+    async def close_idle(self, used_until: float = math.inf) -> None:
         with suppress(IndexError):
-            return self.idle.pop()
-        return None
-
-    async def close_idle(self) -> None:
-        while connection := self.take_idle():
-            await connection.transport.aclose()
+            while self.idle[0].used_at <= used_until:
+                await self.idle.popleft().transport.aclose()
 
 
 class Pool:
@@ -69,21 +67,26 @@ class Pool:
             chosen.failed_at = now  # one call finds out whether it is back
         return chosen
 
-    async def report(self, endpoint: Endpoint, failure: Failure | None) -> None:
+    async def report(self, endpoint: Endpoint, began: float, failure: Failure | None) -> None:
         if not failure or not failure.is_transient():
             endpoint.avoid_for = 0
             return
         endpoint.failed_at, endpoint.avoid_for = time.monotonic(), _AVOID_REFUSING if failure.status else _AVOID_SILENT
         if failure.is_outage():
-            await endpoint.close_idle()  # behind a Service, a new connection may reach another node
+            await endpoint.close_idle(began)  # behind a Service, those that have answered since lead to other nodes
 
     def borrow(self, endpoint: Endpoint) -> Connection:
-        return endpoint.take_idle() or Connection(self._runtime.transport(self._tls.get(0)), time.monotonic())
+        with suppress(IndexError):
+            return endpoint.idle.pop()
+        return Connection(self._runtime.transport(self._tls.get(0)), time.monotonic())
 
     async def give_back(self, endpoint: Endpoint, connection: Connection) -> None:
-        endpoint.idle.append(connection)
-        if self.closed or time.monotonic() - connection.opened_at > _MAX_AGE:
-            await endpoint.close_idle()
+        now = time.monotonic()
+        if self.closed or now - connection.opened_at > _MAX_AGE:
+            await connection.transport.aclose()
+        else:
+            endpoint.idle.append(connection._replace(used_at=now))
+            await endpoint.close_idle(now - MAX_IDLE)
 
     async def close(self) -> None:
         self.closed = True

@@ -36,7 +36,8 @@ def pauses() -> Iterator[float]:
         limit = min(2 * limit, 1)
 
 
-_LIMITS = httpx.Limits(keepalive_expiry=30)  # a NAT may forget a connection without a word
+MAX_IDLE = 30  # a NAT may forget a connection without a word
+_LIMITS = httpx.Limits(keepalive_expiry=MAX_IDLE)
 
 
 class _BlockingStream(httpx.AsyncByteStream):
@@ -84,13 +85,16 @@ class Threads:
                     self._free -= 1
                     return True
                 self._waiting.append(turn := threading.Event())
+            is_taken = False
             try:
-                turn.wait(None if seconds == math.inf else seconds)
+                is_taken = turn.wait(None if seconds == math.inf else seconds)
             finally:
                 with self._mutex:
                     if not turn.is_set():
                         self._waiting.remove(turn)
-            return turn.is_set()
+                if turn.is_set() and not is_taken:
+                    self.release()
+            return is_taken
 
         def release(self) -> None:
             with self._mutex:

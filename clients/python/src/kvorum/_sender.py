@@ -22,7 +22,6 @@ from ._runtime import Runtime, pauses
 
 T = TypeVar("T")
 
-_MAX_SILENCE = 4  # then a call that may be repeated goes to another node
 _MAX_WATCH_SILENCE = 15  # a node is silent for 8 s while a shard has no leader
 _MIN_ATTEMPT = 0.05  # one with less time would only turn a refusal into an unknown outcome
 _RELOAD_INTERVAL = 10
@@ -46,8 +45,11 @@ class Call:
     lock_timeout: float = 0  # for the requests of a lock, which must not wait for other calls
 
     deadline: float = 0
-    max_silence: float = 0
+    max_silence: float = 0  # after it, a call that may be repeated goes to another node
     in_doubt: bool = False  # an attempt may have been applied, and only a node's result ends that doubt
+
+    def time_left(self) -> float:
+        return max(self.deadline - time.monotonic(), 0.001)
 
     def is_repeatable(self) -> bool:
         return not self.is_write or self.is_idempotent or "writer" in self.query
@@ -81,7 +83,7 @@ class Sender:
     async def send_lines(self, call: Call, read: Callable[[Answer], T]) -> T:
         """As `send`, but leaves it to the caller to apply `call.in_doubt` to the error."""
         call.deadline = time.monotonic() + (call.lock_timeout or self.config.timeout)
-        call.max_silence = call.lock_timeout / 4 or _MAX_SILENCE
+        call.max_silence = min(max(call.time_left() / 3, 0.5), 4)
         if call.lock_timeout or call.is_watch:
             return await self._with_writer(call, read)
         if not await self._calls.take(self.config.timeout * 3 / 4):  # a later start would likely end in doubt
@@ -111,14 +113,14 @@ class Sender:
         backoff, endpoint = pauses(), self.pool.choose()
         not_before: dict[Endpoint, float] = {}
         while not self.pool.closed:
-            token = self._token.get(_RELOAD_INTERVAL)
+            token, began = self._token.get(_RELOAD_INTERVAL), time.monotonic()
             try:
-                result = read(await self._attempt(call, endpoint, token))
-                await self.pool.report(endpoint, None)
+                result = await self._attempt(call, endpoint, token, read)
+                await self.pool.report(endpoint, began, None)
                 return result
             except Failure as caught:
                 failure = caught
-            await self.pool.report(endpoint, failure)
+            await self.pool.report(endpoint, began, failure)
             call.in_doubt = call.is_write and not failure.is_result() and (call.in_doubt or failure.may_have_applied())
             pause = 0.0
             if "writer" in call.query and not call.in_doubt and failure.may_be_due_to_writer():
@@ -127,8 +129,8 @@ class Sender:
                 pause, not_before[endpoint] = next(backoff), time.monotonic() + failure.retry_after
             elif failure.status != 401 or self._token.get(0) == token:
                 raise failure.error()
-            if failure.type == "in-transaction":  # each attempt begins at the end of the key's queue
-                call.max_silence = math.inf
+            if failure.type == "in-transaction" and not call.lock_timeout:
+                call.max_silence = math.inf  # each attempt begins at the end of the key's queue
             endpoint = self.pool.choose()
             if not await self.sleep_before(call.deadline, max(pause, not_before.get(endpoint, 0) - time.monotonic())):
                 raise failure.error()
@@ -141,29 +143,33 @@ class Sender:
         await self.runtime.sleep(pause)
         return time.monotonic() < deadline
 
-    async def _attempt(self, call: Call, endpoint: Endpoint, token: str) -> Answer:
+    async def _attempt(self, call: Call, endpoint: Endpoint, token: str, read: Callable[[Answer], T]) -> T:
         request, connection = self._request(call, endpoint, token), self.pool.borrow(endpoint)
+        timeouts = request.extensions["timeout"]
         try:
             response = await connection.transport.handle_async_request(request)
             answer = Answer(endpoint.url, response, connection.transport)
             if call.is_watch and answer.status == 200 and answer.media_type() == "text/event-stream":
-                request.extensions["timeout"]["read"] = _MAX_WATCH_SILENCE
-                return answer
+                timeouts["read"] = _MAX_WATCH_SILENCE
+                return read(answer)
+            timeouts["read"] = min(timeouts["read"], call.time_left())
             await answer.read_body(call.deadline)
+            answer.raise_problem()
+            if call.is_watch:
+                raise answer.foreign()
+            result = read(answer)
         except BaseException as error:
-            await connection.transport.aclose()
+            is_sound = isinstance(error, Failure) and not error.is_outage()
+            await (self.pool.give_back(endpoint, connection) if is_sound else connection.transport.aclose())
             if isinstance(error, NETWORK_ERRORS):
                 unsent = isinstance(error, httpx.ConnectError | httpx.ConnectTimeout)
                 raise Failure(endpoint.url, str(error) or type(error).__name__, unsent=unsent) from error
             raise
         await self.pool.give_back(endpoint, connection)
-        answer.raise_problem()
-        if call.is_watch:
-            raise answer.foreign()
-        return answer
+        return result
 
     def _request(self, call: Call, endpoint: Endpoint, token: str) -> httpx.Request:
-        left = max(call.deadline - time.monotonic(), 0.001)
+        left = call.time_left()
         connect = silence = min(call.max_silence, left)
         node_timeout = silence - min(1, silence / 4)  # the node gives up first, so that its answer arrives
         if not call.is_repeatable():

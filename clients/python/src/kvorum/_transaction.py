@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, TypeVar
 from ._batch import BatchError
 from ._errors import ConditionFailedError, LockLostError, NotDoneError, OutcomeUnknownError
 from ._lock import NO_ETAG, AsyncLock
-from ._operations import Check, Data, Delete, Entry, Operation, Put, Seconds, to_bytes, to_text
+from ._operations import ANY, Check, Data, Delete, Entry, Operation, Put, Seconds, to_bytes, to_text
 from ._runtime import pauses
 from ._sender import Sender
 
@@ -27,6 +27,7 @@ class AsyncTransaction:
     def __init__(self, keyspace: AsyncKeyspace, get: Callable[[str], Awaitable[Entry | None]]) -> None:
         self._keyspace, self._get, self._is_over = keyspace, get, False
         self._reads: dict[str, Entry | None] = {}
+        self._locks: dict[str, Operation] = {}
         self._writes: dict[str, Operation] = {}
 
     async def get(self, key: Data) -> bytes | None:
@@ -43,13 +44,11 @@ class AsyncTransaction:
         """The key need not exist."""
         self._write(Delete(key))
 
-    async def require(self, lock: AsyncLock) -> None:
+    def require(self, lock: AsyncLock) -> None:
         """Makes the transaction fail with `LockLostError` unless the lock is held at the commit."""
         if lock._keyspace != self._keyspace._name:
             raise ValueError("the lock is in another keyspace than the transaction")
-        entry = await self._read(lock.key)
-        if not entry or entry.etag != lock.etag:
-            raise LockLostError(f"the lock {lock.key!r} is lost")
+        self._locks[lock.key] = lock.check()
 
     async def _read(self, key: str) -> Entry | None:
         if key not in self._reads:
@@ -77,15 +76,17 @@ class AsyncTransaction:
         return await self._commit(self._writes) or (result,)
 
     async def _commit(self, writes: dict[str, Operation]) -> ConditionFailedError | None:
-        if not writes and len(self._reads) < 2:
+        if not writes and not self._locks and len(self._reads) < 2:
             return None  # a single read is of one moment
         checked = {
-            key: replace(writes.get(key, Check(key)), if_match=entry.etag if entry else None, if_absent=not entry)
+            key: replace(writes.get(key, Check(key)), if_match=entry.etag if entry else ANY, if_absent=not entry)
             for key, entry in self._reads.items()
         }
         try:
-            await self._keyspace.atomic((writes | checked).values())
+            await self._keyspace.atomic([*self._locks.values(), *(writes | checked).values()])
         except ConditionFailedError as conflict:
+            if conflict.key in self._locks:
+                raise LockLostError(f"the lock {conflict.key!r} is lost") from None
             return conflict
         return None
 

@@ -70,7 +70,10 @@ class _Stream:
 
 
 class AsyncWatch:
-    """A context manager and an iterator. Once it is entered, it misses no later write."""
+    """A context manager and an iterator. Once it is entered, it misses no later write.
+
+    Cancelling a read costs the connection, and restarts a list.
+    """
 
     def __init__(self, sender: Sender, keyspace: str, query: dict[str, str], since: str, cursors: bool) -> None:
         self._sender, self._keyspace, self._query, self._cursor, self._cursors = sender, keyspace, query, since, cursors
@@ -121,11 +124,11 @@ class AsyncWatch:
             await self._disconnect()
             if not isinstance(error, NotDoneError) or not (stream or self._is_entered) or not self._recovers(error):
                 raise
-            if not stream:
+            if not stream and not isinstance(error, HistoryGoneError):
                 log.warning("a watch has no node, and keeps trying: %s", error)
-            elif time.monotonic() - stream.opened_at > 1:
+            elif stream and time.monotonic() - stream.opened_at > 1:
                 self._backoff = pauses()
-            if not await self._sender.sleep_before(deadline, max(next(self._backoff), error.retry_after)):
+            if not await self._sender.sleep_before(deadline, max(next(self._backoff), error._retry_after)):
                 raise
 
     def _recovers(self, error: NotDoneError) -> bool:
@@ -135,7 +138,7 @@ class AsyncWatch:
         if error.type == "unauthenticated":
             self._rejected_at = min(self._rejected_at, time.monotonic())
             return time.monotonic() - self._rejected_at < _MAX_UNAUTHENTICATED
-        return error.transient
+        return error._transient
 
     async def _connect(self) -> None:
         """Sends no "Accept: text/event-stream", with which nodes hide a 503 and a 410."""

@@ -25,6 +25,7 @@
     <module>kvnode</module>
     <module>operator</module>
     <module>bench/java</module>
+    <module>examples/orders</module>
   </modules>
 
   <properties>

@@ -1,0 +1,2 @@
+/** A shop that never sells more than it has. */
+package dev.kvorum.examples.orders;

@@ -1,0 +1,3 @@
+FROM scratch
+COPY target/workers /workers
+ENTRYPOINT ["/workers"]

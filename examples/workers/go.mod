@@ -1,0 +1,7 @@
+module example.com/workers
+
+go 1.25
+
+require kvorum.dev/kvorum v0.0.0
+
+replace kvorum.dev/kvorum => ../../clients/go

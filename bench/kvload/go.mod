@@ -27,4 +27,7 @@ require (
 	google.golang.org/genproto/googleapis/rpc v0.0.0-20250303144028-a0af3efb3deb // indirect
 	google.golang.org/grpc v1.71.1 // indirect
 	google.golang.org/protobuf v1.36.5 // indirect
+	kvorum.dev/kvorum v0.0.0
 )
+
+replace kvorum.dev/kvorum => ../../clients/go

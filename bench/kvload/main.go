@@ -205,6 +205,7 @@ func main() {
 	filling := flag.Bool("fill", false, "write every key once, and measure nothing")
 	query := flag.String("query", "", "appended to each URL, such as ?ttl=1h")
 	writers := flag.Bool("writers", false, "each connection is a writer, and numbers its writes")
+	byLibrary := flag.Bool("client", false, "put or get through the Go client")
 	watches := flag.Int("watches", 0, "clients that watch the first node while -rate keys a second are put: measures how long a change takes to them")
 	allChanges := flag.Bool("all-changes", false, "as -watches, with one client that gets every change of keys that are overwritten")
 	rate := flag.Int("rate", 1000, "puts a second, with -watches, -all-changes or -rolling")
@@ -239,6 +240,9 @@ func main() {
 		os.Exit(2)
 	}
 	clients, err := dial(flag.Arg(0), *query, *connections, *writers)
+	if *byLibrary && !*filling {
+		clients, err = dialLibrary(flag.Arg(0), *op, *connections)
+	}
 	if err != nil || !slices.Contains([]string{"put", "get", "txn", "scan", "transfer"}, *op) {
 		fmt.Fprintln(os.Stderr, "kvload:", *op, err)
 		os.Exit(2)

@@ -15,7 +15,10 @@ public sealed interface Authentication {
 
   enum Reason {
     NO_TOKEN,
-    /** A token stands in another header, in the query, or without {@code Bearer}. */
+    /**
+     * A token stands in another header or in the query, or {@code Authorization} has neither a
+     * bearer token nor a token as its password.
+     */
     MISPLACED_TOKEN,
     /** It is cut off, mistyped, or no token of Kvorum. */
     DAMAGED_TOKEN,

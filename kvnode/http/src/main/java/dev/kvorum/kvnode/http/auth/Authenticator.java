@@ -25,8 +25,6 @@ import java.util.function.Supplier;
 /** Finds the principal of a request: by its token, else by the certificate of its connection. */
 public final class Authenticator {
 
-  private static final String BEARER = "Bearer ";
-
   /** A connection's certificate is checked again this often, as CAs change and it may expire. */
   private static final long CERTIFICATE_MILLIS = LiveTls.RELOAD_INTERVAL.toMillis();
 
@@ -99,10 +97,11 @@ public final class Authenticator {
   }
 
   private static Authentication byToken(String header, AccessRules rules, long nowMillis) {
-    if (!header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
+    Optional<String> text = AuthorizationHeader.token(header);
+    if (text.isEmpty()) {
       return new Authentication.Failed(Reason.MISPLACED_TOKEN, "");
     }
-    return Token.parse(header.substring(BEARER.length()).strip())
+    return Token.parse(text.get())
         .map(token -> rules.authenticate(token, nowMillis))
         .orElseGet(() -> new Authentication.Failed(Reason.DAMAGED_TOKEN, ""));
   }

@@ -30,6 +30,7 @@ import java.util.Optional;
  */
 public final class Gate {
 
+  /** Never Basic: a browser would remember the token, and send it for pages of other sites. */
   private static final Header CHALLENGE =
       HeaderValues.createCached(HeaderNames.WWW_AUTHENTICATE, "Bearer");
 
@@ -135,7 +136,9 @@ public final class Gate {
   private static String detail(Authentication.Failed failed) {
     return switch (failed.reason()) {
       case NO_TOKEN -> "Send a token in the header 'Authorization: Bearer kvt_…'.";
-      case MISPLACED_TOKEN -> "A token counts only in the header 'Authorization: Bearer kvt_…'.";
+      case MISPLACED_TOKEN ->
+          "A token counts only in the header 'Authorization: Bearer kvt_…', or as the password"
+              + " of Basic authentication.";
       case DAMAGED_TOKEN ->
           "The token is cut off, mistyped or sent twice: one begins with kvt_ and has 90 characters.";
       case UNKNOWN_TOKEN, EXPIRED_TOKEN ->

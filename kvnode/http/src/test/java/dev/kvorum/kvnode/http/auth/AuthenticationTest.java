@@ -113,6 +113,62 @@ class AuthenticationTest {
   }
 
   @Test
+  void aPasswordHasTheRightsOfItsTokenAndNotOfItsName() throws IOException {
+    servers.user("root", AdminLevel.ALL, new Grant("default", "", List.of(Right.WRITE)));
+    String header = basic("root:" + token.text());
+    try (var connection = servers.ports.connect()) {
+      assertEquals(201, exchange(connection, PUT + header).status());
+      assertEquals(403, exchange(connection, "PUT /kv/default/a" + header).status());
+      assertEquals(401, exchange(connection, PUT).status());
+      servers.change(revision -> new UserCommand.RevokeToken(revision, token.id()));
+      assertEquals(401, exchange(connection, PUT + header).status());
+    }
+  }
+
+  @Test
+  void aBadPasswordGetsTheChallengeBearer() throws IOException {
+    Map<String, String> passwords =
+        Map.of(
+            "misplaced-token", "of-a-proxy",
+            "damaged-token", token.text().substring(0, 70),
+            "unknown-token", Token.generate(new SplittableRandom(1)).text());
+    for (var each : passwords.entrySet()) {
+      Response refused = servers.ports.client(PUT + basic("app:" + each.getValue()));
+      assertEquals(401, refused.status());
+      assertEquals("Bearer", refused.header("www-authenticate"));
+      assertEquals(1, audit.with("reason=" + each.getKey()).size());
+      assertFalse((refused.text() + audit.lines()).matches("(?s).*(\\w{20}|of-a-proxy).*"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"OPEN", "OBSERVE"})
+  void theCredentialsOfAProxyPassUnlessAccessIsEnforced(AccessMode mode) throws IOException {
+    servers.close();
+    start(mode);
+    assertEquals(201, servers.ports.client(PUT + basic("proxy:secret")).status());
+    assertEquals(200, servers.ports.client(PUT + basic("proxy:kvt_")).status());
+    assertEquals(200, servers.ports.client(PUT + "\r\nAuthorization: Basic ?").status());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Authorization Basic PAIR",
+        "Authorization : Basic PAIR",
+        "Authorization: Basic PAIR\0x",
+        "Authorization: Basic\r\n PAIR",
+        "Authorization: Basic PAIR\nX: y",
+        "Authorization Basic PAIR: x"
+      })
+  void aMalformedHeaderIsNotRepeated(String header) throws IOException {
+    String pair = AuthorizationHeaderTest.base64("app:" + token.text());
+    Response response = servers.ports.client(PUT + "\r\n" + header.replace("PAIR", pair));
+    assertEquals(400, response.status());
+    assertFalse(response.text().contains(pair.substring(40, 48)), response::text);
+  }
+
+  @Test
   void aPageOfAnotherSiteIsRefusedAndLoggedThoughItsBrowserHasACertificate() throws IOException {
     assertEquals(
         403, servers.administer("GET /admin/users\r\nOrigin: https://other.example", "").status());
@@ -269,6 +325,10 @@ class AuthenticationTest {
     }
     assertEquals(1, audit.with("reason=no-token count=999").size());
     assertEquals(1, audit.with("reason=unknown-token count=936").size());
+  }
+
+  private static String basic(String pair) {
+    return "\r\nAuthorization: Basic " + AuthorizationHeaderTest.base64(pair);
   }
 
   private static Response exchange(RawConnection connection, String head) throws IOException {

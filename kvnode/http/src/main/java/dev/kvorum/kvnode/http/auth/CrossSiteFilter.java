@@ -34,7 +34,7 @@ public final class CrossSiteFilter {
   private static final HeaderName SEC_FETCH_MODE = HeaderNames.create("Sec-Fetch-Mode");
 
   /** Otherwise a browser may run a stored value as a script of the console's origin. */
-  private static final Header NO_SNIFF =
+  public static final Header NO_SNIFF =
       HeaderValues.createCached("X-Content-Type-Options", "nosniff");
 
   private static final List<String> WITH_KEYS = List.of("/kv", "/admin/comparison");

@@ -54,7 +54,7 @@ public final class KvService implements Gate.Guarded {
 
   private static final String TTL_IF_NONE = "ttl-if-none";
   private static final Set<String> READ_PARAMETERS =
-      Set.of("key64", "consistency", "max-staleness", "r", "timeout", "explain");
+      Set.of("key64", "consistency", "max-staleness", "r", "type", "timeout", "explain");
   private static final Set<String> PUT_PARAMETERS =
       Set.of("key64", "ttl", "w", "writer", "timeout", "explain");
   private static final Set<String> PATCH_PARAMETERS =
@@ -151,21 +151,29 @@ public final class KvService implements Gate.Guarded {
     Preconditions preconditions = Preconditions.ofRead(request.headers());
     Consistency consistency = RequestOptions.consistency(queryParameters, store, keyspace);
     Duration timeout = RequestOptions.timeout(queryParameters, limits);
+    Optional<ValueType> type = queryParameters.text("type").map(ValueType::named);
     long began = System.nanoTime();
     HttpResponse response =
         response(
             store.read(keyspace, key, consistency, began + timeout.toNanos()),
             preconditions,
+            type,
             request);
     return slowRequests.check(request, keyspace, key, began, response);
   }
 
   /** No variable holds a refused value after it has returned. */
   private HttpResponse response(
-      Outcome.OfRead outcome, Preconditions preconditions, ServerRequest request) {
+      Outcome.OfRead outcome,
+      Preconditions preconditions,
+      Optional<ValueType> type,
+      ServerRequest request) {
     HttpResponse.Whole response = OutcomeResponses.ofRead(outcome, preconditions);
     if (outcome instanceof Outcome.Found found && tellsDeadline(request)) {
       response = KeyDeadline.addTo(response, found);
+    }
+    if (type.isPresent() && response.status() == Status.OK_200) {
+      response = type.get().applyTo(response);
     }
     return TrackedConnection.current().answerMemory().keepOrRefuse(response);
   }

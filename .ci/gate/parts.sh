@@ -2,7 +2,7 @@
 
 # In the order in which they run. Nothing is built before verify, nor in the tree of try-it.
 parts=(verify simulation engine unit operator java-17 try-it backup-drill watch-clients spring-boot examples processes long-processes browser
-  live on-kubernetes e2e)
+  recipes live on-kubernetes e2e)
 always=(verify)
 with_shares=(simulation long-processes live e2e)
 background=(simulation) # no busy machine can fail these
@@ -23,6 +23,7 @@ describe_parts() {
   processes         short tests with real nodes, and the data of all releases
   long-processes *  long tests with real nodes, on RocksDB and the share's other engine; share 2 also has bench/run large with 1 GB
   browser           the console in Chromium, which root gets installed by apt
+  recipes           docs/develop/recipes.md with Spring Boot, Prometheus, Traefik, ccache and Gradle
   live *            the operator against a real API server: that of .ci/kubernetes, or else k3s in Docker
   on-kubernetes     the README's "On Kubernetes", and "Try more" of docs/start/kubernetes.md
   e2e *             a suite of .ci/e2e gate
@@ -52,6 +53,7 @@ inputs() {
     spring-boot) echo "$program" .ci/openapi; echo kvnode/src/test/openapi ;;
     processes) echo "$node" .ci/s3 ;;
     browser) echo "$node" .ci/browser ;;
+    recipes) echo "$program" .ci/recipes; echo kvnode/src/test/recipes ;;
     live) echo "$operator $deployment" .ci/k3s ;;
     on-kubernetes) echo "$program $operator $deployment" .ci/readme ;;
     e2e | k3s) printf '%s\n' "$program" "$operator $deployment .ci/$1" ;;
@@ -67,6 +69,7 @@ example_pages() {
     spring-boot) echo docs/develop/clients.md ;;
     live) snapshot_git grep --cached -lE 'kubectl|helm|--set|apiVersion|`{3}ya?ml' -- README.md 'docs/*.md' ;;
     examples) printf '%s\n' README.md docs/develop/{java-client,locks,watch}.md docs/operate/proxies.md docs/reference/http.md ;;
+    recipes) echo docs/develop/recipes.md ;;
     on-kubernetes) printf '%s\n' 'README.md#On Kubernetes' docs/start/kubernetes.md ;;
   esac
 }
@@ -81,7 +84,7 @@ toolchain() {
 tree_of() {
   case $1 in
     simulation) echo simulation ;;
-    try-it | backup-drill | watch-clients | spring-boot) echo user ;;
+    try-it | backup-drill | watch-clients | spring-boot | recipes) echo user ;;
     *) echo maven ;;
   esac
 }
@@ -109,6 +112,7 @@ obstacle() {
   case $1 in
     java-17) [ -n "$java_17" ] || echo 'needs a Java 17 in /usr/lib/jvm or JAVA_HOME_17_X64' ;;
     browser) .ci/browser there || echo 'needs chromium and chromedriver' ;;
+    recipes) hash micromamba gcc openssl 2>/dev/null || echo 'needs micromamba, gcc and openssl' ;;
     live) [ "$cluster" != none ] || echo "needs Docker, or a Kubernetes as '.ci/kubernetes --help' describes" ;;
     on-kubernetes | e2e) [ "$cluster" = kubernetes ] || echo "needs a Kubernetes as '.ci/kubernetes --help' describes" ;;
   esac
@@ -292,6 +296,8 @@ part_browser() {
   with_second_tries .ci/browser
   expect_tests KeysPageTest
 }
+
+part_recipes() { .ci/recipes; }
 
 part_live() {
   if [ "$cluster" = kubernetes ]; then

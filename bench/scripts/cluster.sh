@@ -53,6 +53,9 @@ load_failed() {
   failed=1
 }
 
+# figures NAME: hands the JSON objects of its input, one for each round, to bench/run record.
+figures() { jq -c --arg name "$1" '{name: $name} + map_values(numbers)' >>"${KV_BENCH_FIGURES:-/dev/null}"; }
+
 # The end of a script that has printed its figures.
 verdict() { [ "$failed" = 0 ] || fail 'some requests failed: the figures are those of the others'; }
 

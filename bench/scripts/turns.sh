@@ -1,7 +1,7 @@
 # Measures several loads in turns by the client in ../kvload: sourced after cluster.sh, never run.
 #
 # A load goes to a system, which is a keyspace unless a script defines address and pids_of anew. The system java is reached by the Java
-# client (java.sh).
+# client (java.sh), and the system python by ../python/load.py.
 
 rounds=${ROUNDS:-5}
 seconds=${SECONDS_EACH:-5}
@@ -11,6 +11,12 @@ build_client() {
   need go golang
   need jq
   (cd "$here/../kvload" && go build -trimpath -o "$dir/kvload" .) || fail 'the client could not be built'
+}
+
+install_python_client() {
+  need python3 python3-venv
+  run python3 -m venv "$dir/venv" || fail 'Python could not make a virtual environment'
+  run "$dir/venv/bin/pip" install --quiet "$here/../../clients/python" || fail 'the Python client could not be installed'
 }
 
 # etcd_member N LISTEN_URL CLIENT_URL PEER_URL...: sets member_command for member N of those with these peer URLs.
@@ -60,6 +66,7 @@ metric() { curl -sSf --max-time 5 "http://127.0.0.1:$((port + 100 + $1))/metrics
 measure() {
   local name=$1 client=(run "$dir/kvload" -pids)
   [ "$2" != java ] || client=(java_round)
+  [ "$2" != python ] || client=(run "$dir/venv/bin/python" "$here/../python/load.py" -pids)
   "${client[@]}" "$(pids_of "$2")" -warmup 0s -duration "${seconds}s" "${@:3}" "$(address "$2")" \
     >"$dir/$name.round" 2>"$dir/bench.log" || {
     jq -r '"\(.errors) requests failed: \(.lastError // "see above")"' "$dir/$name.round" >>"$dir/bench.log"
@@ -70,6 +77,7 @@ measure() {
 }
 
 report() {
+  figures "$1" <"$dir/$1"
   jq -rs --arg name "$1" 'def median(f): map(f) | sort | .[length / 2 | floor] | if . < 1 then . * 100 | round / 100 else . * 10 | round / 10 end;
     "\($name): \(median(.perSecond) | floor) keys/s, p50 \(median(.p50Ms)) ms, p99 \(median(.p99Ms)) ms, \(median(.cpuMicros)) µs of CPU a key"' "$dir/$1"
 }

@@ -1,0 +1,3 @@
+module kvorum.dev/bench/render
+
+go 1.24

@@ -1,0 +1,93 @@
+// Command render writes the benchmarks page, the README's chart and its alt text from bench/results.
+//
+//	render [-check] CHECKOUT
+package main
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"log"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"text/template"
+)
+
+const (
+	templatePath = "bench/render/page.tmpl"
+	pagePath     = "docs/benchmarks.md"
+	chartPath    = "docs/images/beside-etcd.svg"
+	readmePath   = "README.md"
+	wordsMax     = 2000
+)
+
+var chartLink = regexp.MustCompile(`!\[[^]]*]\(` + regexp.QuoteMeta(chartPath) + `\)`)
+
+func main() {
+	log.SetFlags(0)
+	check := flag.Bool("check", false, "write nothing, and fail if a file differs")
+	flag.Parse()
+	if err := os.Chdir(flag.Arg(0)); err != nil {
+		log.Fatal(err)
+	}
+	output := write
+	if *check {
+		output = compare
+	}
+	if err := render(output); err != nil {
+		log.Fatal(err)
+	}
+}
+
+// render gives each file to output. While figures are missing, the page has dashes for them and the chart stays as it is.
+func render(output func(path, text string) error) error {
+	recorded, err := readResults("bench/results")
+	if err != nil {
+		return err
+	}
+	var bars chart
+	layout, err := template.New("page.tmpl").Funcs(template.FuncMap{
+		"median": recorded.median, "max": recorded.max, "ratio": recorded.ratio, "bar": bars.add,
+	}).ParseFiles(templatePath)
+	if err != nil {
+		return err
+	}
+	var page strings.Builder
+	if err := layout.Execute(&page, recorded.runs); err != nil {
+		return err
+	}
+	pageErr := errors.Join(output(pagePath, page.String()), checkLength(page.String()))
+	if missing := slices.Sorted(maps.Keys(recorded.missing)); len(missing) > 0 {
+		return errors.Join(pageErr, fmt.Errorf("figures are missing: run bench/run record %s", strings.Join(missing, " ")))
+	}
+	readme, err := os.ReadFile(readmePath)
+	if err != nil {
+		return err
+	}
+	if !chartLink.Match(readme) {
+		return fmt.Errorf("%s doesn't show %s", readmePath, chartPath)
+	}
+	link := fmt.Sprintf("![%s](%s)", bars.altText(), chartPath)
+	return errors.Join(pageErr, output(chartPath, bars.svg()), output(readmePath, chartLink.ReplaceAllLiteralString(string(readme), link)))
+}
+
+// checkLength counts as wc -w does.
+func checkLength(page string) error {
+	if words := len(strings.Fields(page)); words > wordsMax {
+		return fmt.Errorf("%s has %d words, more than %d", pagePath, words, wordsMax)
+	}
+	return nil
+}
+
+func write(path, text string) error { return os.WriteFile(path, []byte(text), 0o644) }
+
+func compare(path, text string) error {
+	found, err := os.ReadFile(path)
+	if err == nil && string(found) != text {
+		return fmt.Errorf("%s differs from bench/results and %s: run bench/run render", path, templatePath)
+	}
+	return err
+}

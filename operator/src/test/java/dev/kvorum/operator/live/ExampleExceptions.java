@@ -15,6 +15,7 @@ final class ExampleExceptions {
           "tracing-endpoint:",
           // The files of Prometheus, Traefik and Envoy.
           "rule_files:",
+          "scrape_configs:",
           "entryPoints:",
           "http:\n  routers:",
           "static_resources:",

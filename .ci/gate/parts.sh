@@ -2,7 +2,7 @@
 
 # In the order in which they run. Nothing is built before verify, nor in the tree of try-it.
 parts=(verify simulation engine unit operator java-17 try-it backup-drill watch-clients spring-boot examples processes long-processes browser
-  recipes live on-kubernetes e2e)
+  clients recipes live on-kubernetes e2e)
 always=(verify)
 with_shares=(simulation long-processes live e2e)
 background=(simulation) # no busy machine can fail these
@@ -23,6 +23,7 @@ describe_parts() {
   processes         short tests with real nodes, and the data of all releases
   long-processes *  long tests with real nodes, on RocksDB and the share's other engine; share 2 also has bench/run large with 1 GB
   browser           the console in Chromium, which root gets installed by apt
+  clients           the clients for Go and Python, all three through faults, and examples/
   recipes           docs/develop/recipes.md with Spring Boot, Prometheus, Traefik, ccache and Gradle
   live *            the operator against a real API server: that of .ci/kubernetes, or else k3s in Docker
   on-kubernetes     the README's "On Kubernetes", and "Try more" of docs/start/kubernetes.md
@@ -46,13 +47,14 @@ inputs() {
     long-processes) echo "$node" bench/run bench/large bench/scripts/large bench/scripts/cluster.sh ;;
     engine) echo kvnode/engine ;;
     operator) echo "$operator" helm .ci/promtool ;;
-    java-17) echo client kvnode/http/src/main/java kvnode/http/src/test/resources ;;
+    java-17) echo client clients/cases.json kvnode/http/src/main/java kvnode/http/src/test/resources ;;
     try-it) echo "$program" .ci/readme ;;
     backup-drill) echo "$program" .ci/backup-drill .ci/s3 ;;
     watch-clients) printf '%s\n' "$program" 'kvnode/src/test/js docs/develop/watch.md .ci/watch-clients' ;;
     spring-boot) echo "$program" .ci/openapi; echo kvnode/src/test/openapi ;;
     processes) echo "$node" .ci/s3 ;;
     browser) echo "$node" .ci/browser ;;
+    clients) printf '%s\n' "$program" 'client clients examples bench/python .ci/clients .ci/client-packages .ci/version' ;;
     recipes) echo "$program" .ci/recipes; echo kvnode/src/test/recipes ;;
     live) echo "$operator $deployment" .ci/k3s ;;
     on-kubernetes) echo "$program $operator $deployment" .ci/readme ;;
@@ -84,7 +86,7 @@ toolchain() {
 tree_of() {
   case $1 in
     simulation) echo simulation ;;
-    try-it | backup-drill | watch-clients | spring-boot | recipes) echo user ;;
+    try-it | backup-drill | watch-clients | spring-boot | clients | recipes) echo user ;;
     *) echo maven ;;
   esac
 }
@@ -112,6 +114,7 @@ obstacle() {
   case $1 in
     java-17) [ -n "$java_17" ] || echo 'needs a Java 17 in /usr/lib/jvm or JAVA_HOME_17_X64' ;;
     browser) .ci/browser there || echo 'needs chromium and chromedriver' ;;
+    clients) hash go gcc python3 2>/dev/null || echo 'needs go, gcc and python3' ;;
     recipes) hash micromamba gcc openssl 2>/dev/null || echo 'needs micromamba, gcc and openssl' ;;
     live) [ "$cluster" != none ] || echo "needs Docker, or a Kubernetes as '.ci/kubernetes --help' describes" ;;
     on-kubernetes | e2e) [ "$cluster" = kubernetes ] || echo "needs a Kubernetes as '.ci/kubernetes --help' describes" ;;
@@ -181,19 +184,22 @@ in_shares() { awk -v chosen=" $* " -v shares="$shares" 'index(chosen, " " (NR - 
 
 commas() { paste -sd,; }
 
-go_lint() {
+check_bench() {
   local unformatted
-  unformatted=$(gofmt -l bench/large) || fail 'Go is needed to check bench/large'
+  unformatted=$(gofmt -l bench) || fail 'Go is needed to check bench'
   [ -z "$unformatted" ] || fail "run gofmt -w $unformatted"
   go vet -C bench/large
+  go vet -C bench/render
+  go test -C bench/render
+  bench/run render --check
 }
 
 checks() {
   .ci/shell-lint
-  go_lint
+  check_bench
   .ci/console-lint
   maven verify -DskipITs -Dassembly.skipAssembly -Dsurefire.failIfNoSpecifiedTests=false \
-    -Dtest='*GoldenTest,ArchitecturePageTest,TestingPageTest,DocsTest,LinksTest,HelpTest,*ReferenceTest,TidyTest,LayoutTest,AgreementTest,CrdTest,PublicApiTest'
+    -Dtest='*GoldenTest,ArchitecturePageTest,TestingPageTest,DocsTest,LinksTest,QuotesTest,HelpTest,*ReferenceTest,TidyTest,LayoutTest,AgreementTest,CrdTest,PublicApiTest'
 }
 
 part_verify() {
@@ -201,7 +207,7 @@ part_verify() {
   command=$(.ci/commands README.md 'Test it')
   [[ $command =~ ^mvn\ [a-z\ ]+$ ]] || fail "the README's test command is '$command'"
   .ci/shell-lint
-  go_lint
+  check_bench
   use_chart_tools
   since=$SECONDS
   $command | sed -uE 's/\x1b\[[0-9;]*m//g; s/.*\r//' # without colours and progress bars
@@ -296,6 +302,8 @@ part_browser() {
   with_second_tries .ci/browser
   expect_tests KeysPageTest
 }
+
+part_clients() { .ci/clients; }
 
 part_recipes() { .ci/recipes; }
 

@@ -49,6 +49,10 @@ jobs:
             17
             25
           cache: maven
+      - uses: actions/setup-go@v6
+        with:
+          go-version: '1.26'
+          cache: false
       - name: Install micromamba, with which .ci/s3 gets a MinIO server and .ci/shell-lint ShellCheck
         uses: mamba-org/setup-micromamba@v2
         with:

@@ -35,6 +35,10 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: actions/setup-go@v6
+        with:
+          go-version: '1.26'
+          cache: false
       - run: .ci/release target/release
       - name: Run the README on k3s, with the release's chart and images
         env:

@@ -109,6 +109,8 @@ func (client *Client) repeat(ctx context.Context, c *call) error {
 }
 
 func (client *Client) attempt(ctx context.Context, c *call, e *endpoint, token string) *Error {
+	e.attempts.Add(1)
+	defer e.attempts.Add(-1)
 	noAnswer := func(err error, unsent bool) *Error {
 		return &Error{Endpoint: e.url.String(), cause: cmp.Or(ctx.Err(), err), unsent: unsent}
 	}

@@ -21,7 +21,8 @@ const (
 )
 
 type endpoint struct {
-	url *url.URL
+	url      *url.URL
+	attempts atomic.Int32 // under way
 
 	// The pool's mutex guards these.
 	idle     []*conn
@@ -64,27 +65,29 @@ func newPool(config Config) (*pool, error) {
 	return p, nil
 }
 
-// choose takes the endpoints in turn. If all have failed lately, it takes the one that failed first.
+// choose takes the endpoint with the fewest attempts, so a slow one gets fewer. If all have failed
+// lately, it takes the one that failed first.
 func (p *pool) choose() *endpoint {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	best := p.endpoints[0]
-	for range p.endpoints {
-		p.next = (p.next + 1) % len(p.endpoints)
-		e := p.endpoints[p.next]
-		if e.avoidFor == 0 {
-			return e
-		}
-		if time.Since(e.failedAt) >= e.avoidFor {
-			best = e
-			break
-		}
-		if e.failedAt.Before(best.failedAt) {
+	p.next = (p.next + 1) % len(p.endpoints)
+	best := p.endpoints[p.next]
+	for _, e := range p.endpoints {
+		if cmp.Or(e.avoidedSince().Compare(best.avoidedSince()), cmp.Compare(e.attempts.Load(), best.attempts.Load())) < 0 {
 			best = e
 		}
 	}
-	best.failedAt = time.Now() // one call finds out whether it is back
+	if best.avoidFor > 0 {
+		best.failedAt = time.Now() // one call finds out whether it is back
+	}
 	return best
+}
+
+func (e *endpoint) avoidedSince() time.Time {
+	if e.avoidFor > 0 && time.Since(e.failedAt) < e.avoidFor {
+		return e.failedAt
+	}
+	return time.Time{}
 }
 
 // report notes how an attempt has ended; failure is nil for a success.

@@ -117,7 +117,7 @@ func (a *answer) rows(atLeast int) ([]row, *Error) {
 	return rows, nil
 }
 
-// A row is a line of a scan, the result of a line of a batch, or the data of an event.
+// A row is a line of a scan or of routes, the result of a line of a batch, or the data of an event.
 type row struct {
 	Status               int
 	Type, Detail, Reason string
@@ -125,6 +125,8 @@ type row struct {
 	Key64, Value64       encodedBytes
 	ETag, Cursor         string
 	TTLMs                int64
+	Node, Leader         string
+	HashFrom, HashTo     int64
 }
 
 func (r *row) entry() Entry {

@@ -16,6 +16,7 @@ type call struct {
 	query        string // each parameter ends with "&"
 	header       string // each line ends with CRLF
 	body         []byte
+	leader       *endpoint // for the first attempt
 	isWrite      bool
 	isIdempotent bool // a write that may be repeated without a writer
 
@@ -45,7 +46,7 @@ func (k *Keyspace) run(ctx context.Context, c *call) error {
 		}
 		defer client.calls.release()
 	}
-	if c.isRepeatable() || !client.writers.areAccepted(k.name) {
+	if refused := k.writersRefusedAt.Load(); c.isRepeatable() || refused != nil && time.Since(*refused) < time.Minute {
 		return client.repeat(ctx, c)
 	}
 	w := client.writers.borrow()
@@ -53,7 +54,8 @@ func (k *Keyspace) run(ctx context.Context, c *call) error {
 	c.writer = w.next()
 	err := client.repeat(ctx, c)
 	if err == nil && c.writer == "" {
-		client.writers.refusedAt.Store(k.name, time.Now())
+		now := time.Now()
+		k.writersRefusedAt.Store(&now)
 	}
 	return err
 }
@@ -67,7 +69,8 @@ func (client *Client) repeat(ctx context.Context, c *call) error {
 		notBefore = map[*endpoint]time.Time{}
 	)
 	for {
-		e, stop := client.pool.choose(), ctx.Err()
+		e, stop := client.pool.choose(c.leader), ctx.Err()
+		c.leader = nil
 		if failure != nil {
 			stop = sleepBefore(ctx, c.deadline, max(pause, time.Until(notBefore[e])))
 		}

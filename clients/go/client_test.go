@@ -53,6 +53,30 @@ func TestASilentEndpointIsAvoided(t *testing.T) {
 	equal(t, strings.HasSuffix(sound.requests()[9].URL.Query().Get("writer"), ".10"), true)
 }
 
+func TestABusyClientSendsToTheLeader(t *testing.T) {
+	var endpoints []string
+	for node := range 3 {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("ETag", fmt.Sprintf(`"%d"`, node+1))
+			if r.URL.Query().Has("routes") { // node 2 leads only the hash of "hello"
+				w.Header().Set("Content-Type", "application/x-ndjson")
+				fmt.Fprintf(w, "{\"node\":\"%d\"}\n%s\n", node+1, `{"hashFrom":613153351,"hashTo":613153352,"leader":"2"}`)
+			}
+		}))
+		defer server.Close()
+		endpoints = append(endpoints, server.URL)
+	}
+	shop := connect(t, kvorum.Config{Endpoints: endpoints})
+	for calls, inARow := 0, 0; inARow < 50; calls++ {
+		if inARow++; must(shop.Put(t.Context(), "a{hello}b", nil)) != 2 {
+			inARow = 0
+		}
+		if calls > 100_000 {
+			t.Fatal("the calls still go to other nodes")
+		}
+	}
+}
+
 func TestACancelledWriteIsUnknownOnlyIfItWasSent(t *testing.T) {
 	node := startNode(t, "silence")
 	ctx, cancel := context.WithCancel(t.Context())

@@ -94,7 +94,7 @@ func TestAScanSpansPages(t *testing.T) {
 	}
 	must(shop.Batch(ctx, puts...))
 	equal(t, keysOf(t, shop, kvorum.Range{Start: keys[5], End: keys[2050], KeysOnly: true}), keys[5:2050])
-	equal(t, keysOf(t, shop, kvorum.Range{Prefix: prefix, Snapshot: true, Limit: 7}), keys[:7])
+	equal(t, keysOf(t, shop, kvorum.Range{Prefix: prefix, Limit: 7}), keys[:7])
 	slices.Reverse(keys)
 	equal(t, keysOf(t, shop, kvorum.Range{Prefix: prefix, Reverse: true, Limit: 1001}), keys[:1001])
 }

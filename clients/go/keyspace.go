@@ -2,14 +2,18 @@ package kvorum
 
 import (
 	"context"
+	"slices"
 	"strconv"
+	"sync/atomic"
 	"time"
 )
 
-// A Keyspace reads and writes keys.
+// A Keyspace reads and writes keys. Keep it for many calls, as it learns where they go best.
 type Keyspace struct {
-	client *Client
-	name   string // escaped for a path
+	client           *Client
+	name             string // escaped for a path
+	routes           routes
+	writersRefusedAt atomic.Pointer[time.Time] // when a write has worked only without its writer
 }
 
 // An ETag is the version of a key. Each write but a touch raises it. It is 0 where a proxy has
@@ -64,6 +68,9 @@ func (k *Keyspace) Add(ctx context.Context, key string, amount int64, options ..
 func (k *Keyspace) do(ctx context.Context, op Op, c *call) (result Entry, err error) {
 	if err := op.addTo(c, k.name); err != nil {
 		return result, err
+	}
+	if !slices.Contains(op.options, Stale()) {
+		c.leader = k.leaderOf(op.key)
 	}
 	c.read = func(a *answer) *Error {
 		entry, ok := a.entry(op)

@@ -65,9 +65,9 @@ func newPool(config Config) (*pool, error) {
 	return p, nil
 }
 
-// choose takes the endpoint with the fewest attempts, so a slow one gets fewer. If all have failed
-// lately, it takes the one that failed first.
-func (p *pool) choose() *endpoint {
+// choose takes the leader, or else the endpoint with the fewest attempts. If all have failed lately, it
+// takes the one that failed first.
+func (p *pool) choose(leader *endpoint) *endpoint {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.next = (p.next + 1) % len(p.endpoints)
@@ -76,6 +76,9 @@ func (p *pool) choose() *endpoint {
 		if cmp.Or(e.avoidedSince().Compare(best.avoidedSince()), cmp.Compare(e.attempts.Load(), best.attempts.Load())) < 0 {
 			best = e
 		}
+	}
+	if leader != nil && leader.avoidedSince().IsZero() {
+		best = leader
 	}
 	if best.avoidFor > 0 {
 		best.failedAt = time.Now() // one call finds out whether it is back

@@ -2,7 +2,6 @@ package kvorum
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"iter"
 	"math"
@@ -17,8 +16,6 @@ type Range struct {
 	Reverse    bool
 	KeysOnly   bool
 	Limit      int // 0 for all
-	// Snapshot reads all entries at one moment. They must fit one response of up to 10,000.
-	Snapshot bool
 }
 
 // Scan yields the entries of a range in the order of their keys, and fetches pages as it needs them.
@@ -51,14 +48,10 @@ func (r Range) bounds() string {
 }
 
 func (k *Keyspace) page(ctx context.Context, r Range, position string, left int) (rows []row, next string, err error) {
-	limit := 1000
-	if r.Snapshot {
-		limit, position = 10_000, position+"snapshot=true&"
-	}
 	err = k.run(ctx, &call{
 		method: http.MethodGet,
 		path:   "/kv/" + k.name,
-		query:  fmt.Sprintf("%svalues=%t&limit=%d&", position, !r.KeysOnly, min(left, limit)),
+		query:  fmt.Sprintf("%svalues=%t&limit=%d&", position, !r.KeysOnly, min(left, 1000)),
 		read: func(a *answer) (failure *Error) {
 			rows, failure = a.rows(0)
 			return failure
@@ -67,9 +60,6 @@ func (k *Keyspace) page(ctx context.Context, r Range, position string, left int)
 	last := len(rows) - 1
 	if err != nil || last < 0 || rows[last].Cursor == "" {
 		return rows, "", err
-	}
-	if r.Snapshot && last < left {
-		return nil, "", errors.New("kvorum: the range is too large for a snapshot, or the nodes are too slow")
 	}
 	return rows[:last], "cursor=" + url.QueryEscape(rows[last].Cursor) + "&", nil
 }

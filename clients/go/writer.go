@@ -4,7 +4,6 @@ import (
 	"crypto/rand"
 	"strconv"
 	"sync"
-	"time"
 )
 
 // A writer numbers the writes of one call after the other. A shard recognises a repeat by it.
@@ -20,9 +19,8 @@ func (w *writer) next() string {
 
 // A shard keeps a record for each writer, so the one that was returned last is lent first.
 type writers struct {
-	mu        sync.Mutex
-	idle      []*writer
-	refusedAt sync.Map // by keyspace
+	mu   sync.Mutex
+	idle []*writer
 }
 
 func (ws *writers) borrow() (w *writer) {
@@ -41,10 +39,4 @@ func (ws *writers) giveBack(w *writer) {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
 	ws.idle = append(ws.idle, w)
-}
-
-// areAccepted is false for a minute after a write has worked only without its writer.
-func (ws *writers) areAccepted(keyspace string) bool {
-	since, refused := ws.refusedAt.Load(keyspace)
-	return !refused || time.Since(since.(time.Time)) > time.Minute
 }

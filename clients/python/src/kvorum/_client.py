@@ -122,22 +122,16 @@ class AsyncKeyspace:
         reverse: bool = False,
         keys_only: bool = False,
         limit: int | None = None,
-        snapshot: bool = False,
     ) -> AsyncGenerator[Entry, None]:
-        """Yields the entries with `start <= key < end` in order, and fetches pages as it needs them.
-
-        With `snapshot` all are of one moment, and must fit one response of up to 10,000.
-        """
+        """Yields the entries with `start <= key < end` in order, and fetches pages as it needs them."""
         position = {"prefix64": to_base64(prefix), "start64": to_base64(start), "end64": to_base64(end)}
-        position |= {"reverse": str(reverse).lower()} | ({"snapshot": "true"} if snapshot else {})
+        position["reverse"] = str(reverse).lower()
         left = sys.maxsize if limit is None else limit
         while position and left:
-            page = {"values": str(not keys_only).lower(), "limit": str(min(left, 10_000 if snapshot else 1000))}
+            page = {"values": str(not keys_only).lower(), "limit": str(min(left, 1000))}
             rows = await self._sender.send(Call("GET", self._name, query=position | page), Answer.rows)
             position = {"cursor": quote(rows.pop()["cursor"], safe="")} if rows and "cursor" in rows[-1] else {}
             left -= len(rows)
-            if snapshot and position and left:
-                raise NotDoneError("the range is too large for a snapshot, or the nodes are too slow")
             for row in rows:
                 yield entry_of_row(row)
 

@@ -66,7 +66,7 @@ def test_a_scan_spans_pages(shop, key):
     keys = [f"{key}{i:04}" for i in range(2100)]
     shop.batch(Put(each, "") for each in keys)
     assert [entry.key for entry in shop.scan(start=keys[5], end=keys[2050], keys_only=True)] == keys[5:2050]
-    assert [entry.key for entry in shop.scan(key, snapshot=True, limit=7)] == keys[:7]
+    assert [entry.key for entry in shop.scan(key, limit=7)] == keys[:7]
     assert [entry.key for entry in shop.scan(key, reverse=True, limit=1001)] == keys[:-1002:-1]
 
 

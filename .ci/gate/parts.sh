@@ -56,7 +56,7 @@ inputs() {
     browser) echo "$node" .ci/browser ;;
     clients) printf '%s\n' "$program" 'client clients examples bench/python .ci/clients .ci/client-packages .ci/version' ;;
     recipes) echo "$program" .ci/recipes; echo kvnode/src/test/recipes ;;
-    live) echo "$operator $deployment" .ci/k3s ;;
+    live) echo "$operator $deployment" .ci/k3s examples/{orders,workers,search}/kubernetes.yaml ;;
     on-kubernetes) echo "$program $operator $deployment" .ci/readme ;;
     e2e | k3s) printf '%s\n' "$program" "$operator $deployment .ci/$1" ;;
     *) fail "the part $1 has no inputs in .ci/gate/parts.sh" ;;
@@ -114,7 +114,7 @@ obstacle() {
   case $1 in
     java-17) [ -n "$java_17" ] || echo 'needs a Java 17 in /usr/lib/jvm or JAVA_HOME_17_X64' ;;
     browser) .ci/browser there || echo 'needs chromium and chromedriver' ;;
-    clients) hash go gcc python3 2>/dev/null || echo 'needs go, gcc and python3' ;;
+    clients) (hash go gcc && python3 -c 'import ensurepip') 2>/dev/null || echo 'needs go, gcc, and python3 with venv' ;;
     recipes) hash micromamba gcc openssl 2>/dev/null || echo 'needs micromamba, gcc and openssl' ;;
     live) [ "$cluster" != none ] || echo "needs Docker, or a Kubernetes as '.ci/kubernetes --help' describes" ;;
     on-kubernetes | e2e) [ "$cluster" = kubernetes ] || echo "needs a Kubernetes as '.ci/kubernetes --help' describes" ;;

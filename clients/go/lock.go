@@ -48,6 +48,8 @@ func (k *Keyspace) Lock(ctx context.Context, key string, ttl time.Duration) (*Lo
 			isHeld = missing == nil || errors.Is(missing, context.DeadlineExceeded) && err == ErrLocked
 			if string(found.Value) == holder { // a request whose answer was lost has taken it
 				isHeld = k.Delete(ctx, key, IfMatch(found.ETag)) != nil
+			} else if missing == nil {
+				err = ErrLocked
 			}
 		}
 	}

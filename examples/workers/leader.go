@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"log"
+	"slices"
 	"strings"
 
 	"kvorum.dev/kvorum"
@@ -70,6 +71,11 @@ func (q queue) move(leader *kvorum.Lock, job kvorum.Entry, to string) error {
 		leader.Check(),
 		kvorum.OpDelete(job.Key, kvorum.IfMatch(job.ETag)),
 		kvorum.OpPut(to, job.Value, kvorum.IfAbsent()))
+	var failure *kvorum.Error
+	if errors.As(err, &failure) && slices.Contains([]int{400, 413, 414}, failure.Status) { // it would block the queue
+		log.Printf("dropping %.40q, which is too large: %v", job.Key, err)
+		err = q.keys.Delete(leader.Context(), job.Key, kvorum.IfMatch(job.ETag))
+	}
 	if errors.Is(err, kvorum.ErrConditionFailed) {
 		return nil
 	}

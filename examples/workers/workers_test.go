@@ -39,7 +39,9 @@ func startWorker(t *testing.T) (*os.Process, *bufio.Scanner) {
 
 // It needs a cluster with the keyspace "workers".
 func TestEachJobIsFinishedOnceThoughTheLeaderIsKilledAtWork(t *testing.T) {
-	keys, ctx, run := must(kvorum.New(kvorum.ConfigFromEnv())).Keyspace("workers"), t.Context(), rand.Text()
+	config := kvorum.ConfigFromEnv()
+	config.Timeout = time.Minute
+	keys, ctx, run := must(kvorum.New(config)).Keyspace("workers"), t.Context(), rand.Text()
 	before := must(keys.Add(ctx, "finished", 0))
 	must(keys.Put(ctx, "todo/"+run, []byte("1000000")))
 	first, log := startWorker(t)
@@ -52,6 +54,7 @@ func TestEachJobIsFinishedOnceThoughTheLeaderIsKilledAtWork(t *testing.T) {
 
 	startWorker(t)
 	startWorker(t)
+	must(keys.Put(ctx, "todo/"+strings.Repeat("0", 1015), nil)) // too long, and first in line
 	want := map[string]string{run: "78498"}
 	for i := range 20 {
 		want[fmt.Sprint(run, i)] = "168"

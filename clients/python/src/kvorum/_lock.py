@@ -95,8 +95,9 @@ class AsyncLock:
     async def _acquire(self) -> None:
         deadline, backoff, in_doubt = time.monotonic() + self._wait, pauses(), False
         holder = f"process {self._pid} on {socket.gethostname()} ({secrets.token_urlsafe(16)})".encode()
+        held = LockedError(f"the lock {self.key!r} is held")
         while True:
-            obstacle: KvorumError = LockedError(f"the lock {self.key!r} is held")
+            obstacle: KvorumError = held
             try:
                 return await self._sender.runtime.shield(self._take(holder))
             except ConditionFailedError:
@@ -114,6 +115,8 @@ class AsyncLock:
                     found = await self._send(Get(self.key))
                     if found.value == holder:  # a request whose answer was lost has taken it
                         await self._send(Delete(self.key, if_match=found.etag))
+                    else:
+                        obstacle, in_doubt = held, False
                 except KvorumError:
                     break
 

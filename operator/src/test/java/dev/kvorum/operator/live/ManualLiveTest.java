@@ -55,6 +55,16 @@ class ManualLiveTest {
     assertTrue(said.contains("unknown field \"spec.shard\""), said);
   }
 
+  @Test
+  void apiServerTakesTheManifestsOfTheExampleApplications(K3s.Server server) throws Exception {
+    try (var namespace = new ExampleNamespace(server)) {
+      var shell = new ReaderShell(scratch, server.kubeconfig(), namespace.name());
+      for (String name : List.of("orders", "workers", "search")) {
+        shell.dryRun("kubectl apply -f \"$ROOT/examples/%s/kubernetes.yaml\"".formatted(name));
+      }
+    }
+  }
+
   private void follow(K3s.Server server, Sequence sequence) throws Exception {
     try (var namespace = new ExampleNamespace(server)) {
       var shell = new ReaderShell(scratch, server.kubeconfig(), namespace.name());

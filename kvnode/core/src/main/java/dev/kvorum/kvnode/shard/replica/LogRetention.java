@@ -46,7 +46,7 @@ final class LogRetention {
   /**
    * Whether a peer has said that it reaches this log. A notice counts once: a crash may undo it.
    */
-  boolean hasReportedProgress(long peer, RaftStatus status) {
+  boolean takeReportedProgress(long peer, RaftStatus status) {
     Long index = reported.remove(peer);
     return index != null && index >= status.base();
   }

@@ -150,7 +150,7 @@ final class OutgoingSnapshots {
     }
     for (long peer : ready(core)) {
       RaftStatus status = core.status();
-      if (!status.withoutState().contains(peer) && retention.hasReportedProgress(peer, status)) {
+      if (!status.withoutState().contains(peer) && retention.takeReportedProgress(peer, status)) {
         // The core has gone by an answer from before the peer's snapshot, and probes again.
         waiting.remove(peer);
         core.snapshotEnded(peer);

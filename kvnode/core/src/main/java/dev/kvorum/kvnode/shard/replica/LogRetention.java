@@ -27,33 +27,37 @@ final class LogRetention {
   /** Time for a peer that sends no notices to receive the log after its snapshot. */
   private static final long WITHOUT_NOTICE_NANOS = Duration.ofSeconds(60).toNanos();
 
-  private record Need(long afterIndex, long receivesUntilNanos, long untilNanos) {}
+  /**
+   * @param isReported whether the peer has said that it has all up to the index
+   */
+  private record Need(
+      long afterIndex, boolean isReported, long receivesUntilNanos, long untilNanos) {}
 
   private final Map<Long, Need> needs = new HashMap<>();
-
-  /** By peer, the index up to which it has said that it has all. */
-  private final Map<Long, Long> reported = new HashMap<>();
 
   void heard(Message.CatchingUp notice, long now) {
     long receivesUntil = notice.isReceiving() ? now + RECEIVING_NANOS : now;
     needs.put(
-        notice.route().from(), new Need(notice.afterIndex(), receivesUntil, now + NOTICE_NANOS));
-    if (!notice.isReceiving()) {
-      reported.put(notice.route().from(), notice.afterIndex());
-    }
+        notice.route().from(),
+        new Need(notice.afterIndex(), !notice.isReceiving(), receivesUntil, now + NOTICE_NANOS));
   }
 
   /**
    * Whether a peer has said that it reaches this log. A notice counts once: a crash may undo it.
    */
   boolean takeReportedProgress(long peer, RaftStatus status) {
-    Long index = reported.remove(peer);
-    return index != null && index >= status.base();
+    Need need = needs.get(peer);
+    if (need == null || !need.isReported()) {
+      return false;
+    }
+    needs.put(
+        peer, new Need(need.afterIndex(), false, need.receivesUntilNanos(), need.untilNanos()));
+    return need.afterIndex() >= status.base();
   }
 
   /** A peer has received a snapshot of this replica. */
   void sent(long peer, long index, long now) {
-    needs.put(peer, new Need(index, now, now + WITHOUT_NOTICE_NANOS));
+    needs.put(peer, new Need(index, false, now, now + WITHOUT_NOTICE_NANOS));
   }
 
   void forget(long peer) {
@@ -67,7 +71,6 @@ final class LogRetention {
   /** The last index that the log may drop. A peer that is behind the log already doesn't count. */
   long neededAfter(RaftStatus status, long now) {
     needs.values().removeIf(need -> now - need.untilNanos() > 0);
-    reported.keySet().retainAll(needs.keySet());
     return needs.entrySet().stream()
         .mapToLong(each -> Math.max(each.getValue().afterIndex(), status.matchOf(each.getKey())))
         .filter(index -> index >= status.base())

@@ -121,10 +121,7 @@ func (k *Keyspace) sendLines(ctx context.Context, open []line) error {
 		open, c.body = again, k.batchCall(again).body
 		return worst
 	}
-	err := k.run(ctx, c)
-	if unknown, ok := err.(*OutcomeUnknownError); ok {
-		err = unknown.Err
-	}
+	err := k.send(ctx, c)
 	for _, line := range open {
 		line.result.Err = unknownIf(line.isWrite() && c.inDoubt, err)
 	}

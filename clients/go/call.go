@@ -36,6 +36,12 @@ type call struct {
 func (c *call) isRepeatable() bool { return !c.isWrite || c.isIdempotent || c.writer != "" }
 
 func (k *Keyspace) run(ctx context.Context, c *call) error {
+	err := k.send(ctx, c)
+	return unknownIf(c.inDoubt, err)
+}
+
+// send leaves it to its caller to report c.inDoubt.
+func (k *Keyspace) send(ctx context.Context, c *call) error {
 	client := k.client
 	c.deadline = deadlineOf(ctx, cmp.Or(c.lockTimeout, client.timeout))
 	c.maxSilence = min(max(time.Until(c.deadline)/3, 500*time.Millisecond), 4*time.Second)
@@ -78,7 +84,7 @@ func (client *Client) repeat(ctx context.Context, c *call) error {
 			stop = ErrClosed
 		}
 		if stop != nil && failure != nil {
-			return unknownIf(c.inDoubt, fmt.Errorf("%w: %w", stop, failure))
+			return fmt.Errorf("%w: %w", stop, failure)
 		} else if stop != nil {
 			return stop
 		}
@@ -88,14 +94,10 @@ func (client *Client) repeat(ctx context.Context, c *call) error {
 		if ctx.Err() != context.Canceled {
 			client.pool.report(e, began, failure)
 		}
-		if failure == nil {
-			return nil
-		}
-		if failure.isResult() {
-			return failure
-		}
-		c.inDoubt = c.inDoubt || c.isWrite && failure.mayHaveApplied()
+		c.inDoubt = failure != nil && !failure.isResult() && (c.inDoubt || c.isWrite && failure.mayHaveApplied())
 		switch {
+		case failure == nil:
+			return nil
 		case c.writer != "" && !c.inDoubt && failure.mayBeDueToWriter():
 			c.writer, pause = "", 0
 		case failure.Status == http.StatusUnauthorized && client.token.get(0) != token:
@@ -103,7 +105,7 @@ func (client *Client) repeat(ctx context.Context, c *call) error {
 		case failure.isTransient() && (c.isRepeatable() || !c.inDoubt):
 			pause, notBefore[e] = pauses.next(), time.Now().Add(failure.retryAfter)
 		default:
-			return unknownIf(c.inDoubt, failure)
+			return failure
 		}
 		if failure.Type == "in-transaction" && c.lockTimeout == 0 { // each attempt begins at the end of the key's queue
 			c.maxSilence = time.Minute

@@ -13,8 +13,11 @@ import (
 	"net/url"
 	"os"
 	"strings"
+	"sync"
 	"time"
 )
+
+const maxKeyspaces = 1024
 
 // Config says where a cluster is and how to sign in. Its zero value reaches "kv local".
 type Config struct {
@@ -61,6 +64,9 @@ type Client struct {
 	calls   semaphore
 	writers writers
 	turns   turns
+
+	mu        sync.Mutex
+	keyspaces map[string]*Keyspace // with what they have learned about the cluster
 }
 
 // New checks the configuration and reads its files. The first call connects.
@@ -87,7 +93,15 @@ func New(config Config) (*Client, error) {
 
 // Keyspace sends no request. The keyspace "default" always exists.
 func (c *Client) Keyspace(name string) *Keyspace {
-	return &Keyspace{client: c, name: url.PathEscape(name)}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.keyspaces == nil || len(c.keyspaces) > maxKeyspaces {
+		c.keyspaces = map[string]*Keyspace{}
+	}
+	if c.keyspaces[name] == nil {
+		c.keyspaces[name] = &Keyspace{client: c, name: url.PathEscape(name)}
+	}
+	return c.keyspaces[name]
 }
 
 // Close closes the connections. Calls end after their present attempt, watches end with

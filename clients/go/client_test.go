@@ -2,6 +2,7 @@ package kvorum_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -78,18 +79,37 @@ func TestABusyClientSendsToTheLeader(t *testing.T) {
 }
 
 func TestACancelledWriteIsUnknownOnlyIfItWasSent(t *testing.T) {
-	node := startNode(t, "silence")
-	ctx, cancel := context.WithCancel(t.Context())
-	go func() {
-		for len(node.requests()) == 0 {
-			time.Sleep(time.Millisecond)
-		}
-		cancel()
-	}()
-	_, err := node.keyspace(t).Put(ctx, "a", nil)
-	is(t, err, context.Canceled)
-	is(t, err, kvorum.ErrOutcomeUnknown)
-	equal(t, errOf(node.keyspace(t).Put(ctx, "a", nil)), context.Canceled)
+	type ctx = context.Context
+	op := kvorum.OpPut("a", nil)
+	for name, write := range map[string]func(ctx, *kvorum.Keyspace) error{
+		"Put":     func(c ctx, k *kvorum.Keyspace) error { return errOf(k.Put(c, "a", nil)) },
+		"Delete":  func(c ctx, k *kvorum.Keyspace) error { return k.Delete(c, "a") },
+		"Touch":   func(c ctx, k *kvorum.Keyspace) error { return k.Touch(c, "a", time.Hour) },
+		"Add":     func(c ctx, k *kvorum.Keyspace) error { return errOf(k.Add(c, "a", 1)) },
+		"Batch":   func(c ctx, k *kvorum.Keyspace) error { return errOf(k.Batch(c, op)) },
+		"Atomic":  func(c ctx, k *kvorum.Keyspace) error { return errOf(k.Atomic(c, op)) },
+		"Lock":    func(c ctx, k *kvorum.Keyspace) error { return errOf(k.Lock(c, "a", time.Hour)) },
+		"TryLock": func(c ctx, k *kvorum.Keyspace) error { return errOf(k.TryLock(c, "a", time.Hour)) },
+		"Transact": func(c ctx, k *kvorum.Keyspace) error {
+			return k.Transact(c, func(tx *kvorum.Tx) error { tx.Put("a", nil); return nil })
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			node := startNode(t, "silence")
+			ctx, cancel := context.WithCancel(t.Context())
+			go func() {
+				for len(node.requests()) == 0 {
+					time.Sleep(time.Millisecond)
+				}
+				cancel()
+			}()
+			for _, wasSent := range []bool{true, false} {
+				err := write(ctx, node.keyspace(t))
+				is(t, err, context.Canceled)
+				equal(t, errors.Is(err, kvorum.ErrOutcomeUnknown), wasSent)
+			}
+		})
+	}
 }
 
 func TestALockWithoutRenewalsIsLostBeforeItsTTL(t *testing.T) {

@@ -27,6 +27,7 @@ type credential[T any] struct {
 	parse func(string) (T, error)
 
 	mu     sync.Mutex
+	text   string
 	value  T
 	readAt time.Time
 	warned bool
@@ -62,14 +63,14 @@ func (c *credential[T]) get(maxAge time.Duration) T {
 func (c *credential[T]) read() error {
 	c.readAt = time.Now()
 	text, err := os.ReadFile(c.file)
-	if err != nil {
+	if err != nil || c.text != "" && c.text == string(text) {
 		return err
 	}
 	value, err := c.parse(string(text))
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.file, err)
 	}
-	c.value = value
+	c.text, c.value = string(text), value
 	return nil
 }
 

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// A Keyspace reads and writes keys. Keep it for many calls, as it learns where they go best.
+// A Keyspace reads and writes keys.
 type Keyspace struct {
 	client           *Client
 	name             string // escaped for a path

@@ -55,8 +55,8 @@ func (k *Keyspace) Lock(ctx context.Context, key string, ttl time.Duration) (*Lo
 	}
 }
 
-// TryLock fails with [ErrLocked] if the lock is held. After another error, of Lock too, the lock may
-// stay taken until its TTL.
+// TryLock fails with [ErrLocked] if the lock is held. After [ErrOutcomeUnknown], of Lock too, the lock
+// may stay taken until its TTL.
 func (k *Keyspace) TryLock(ctx context.Context, key string, ttl time.Duration) (*Lock, error) {
 	return k.tryLock(ctx, key, ttl, newHolder())
 }
@@ -89,7 +89,7 @@ func (k *Keyspace) tryLock(ctx context.Context, key string, ttl time.Duration, h
 	}()
 	select {
 	case <-ctx.Done():
-		return nil, ctx.Err()
+		return nil, &OutcomeUnknownError{ctx.Err()}
 	case err := <-taken:
 		if errors.Is(err, ErrConditionFailed) {
 			return nil, ErrLocked

@@ -70,15 +70,15 @@ func newPool(config Config) (*pool, error) {
 func (p *pool) choose(leader *endpoint) *endpoint {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.next = (p.next + 1) % len(p.endpoints)
-	best := p.endpoints[p.next]
-	for _, e := range p.endpoints {
-		if cmp.Or(e.avoidedSince().Compare(best.avoidedSince()), cmp.Compare(e.attempts.Load(), best.attempts.Load())) < 0 {
-			best = e
+	best := leader
+	if best == nil || !best.avoidedSince().IsZero() {
+		p.next = (p.next + 1) % len(p.endpoints)
+		best = p.endpoints[p.next]
+		for _, e := range p.endpoints {
+			if cmp.Or(e.avoidedSince().Compare(best.avoidedSince()), cmp.Compare(e.attempts.Load(), best.attempts.Load())) < 0 {
+				best = e
+			}
 		}
-	}
-	if leader != nil && leader.avoidedSince().IsZero() {
-		best = leader
 	}
 	if best.avoidFor > 0 {
 		best.failedAt = time.Now() // one call finds out whether it is back
@@ -116,6 +116,9 @@ func (p *pool) borrow(ctx context.Context, e *endpoint, timeout time.Duration) (
 			return c, nil
 		}
 		c.close()
+	}
+	if p.closed.Load() {
+		return nil, ErrClosed
 	}
 	var config *tls.Config
 	port := "80"

@@ -39,7 +39,7 @@ inputs() {
   local seeds=':!kvnode/core/src/test/resources/sim/mutants.txt' # only a cache
   local program='LICENSE client kvnode :!*/src/test/*' node="LICENSE client chaos kvnode $seeds"
   local operator='client chaos operator' deployment='helm manifests rbac .ci/kubernetes .ci/version kvnode/bin/image'
-  echo pom.xml .mvn .ci/run .ci/gate .ci/commands .ci/reports .ci/second-tries
+  echo pom.xml .mvn .ci/run .ci/gate .ci/commands .ci/conda-forge .ci/reports .ci/second-tries
   case $1 in
     verify) echo . ;;
     simulation) echo client chaos kvnode/raft kvnode/engine kvnode/core "$seeds" ;;
@@ -55,7 +55,7 @@ inputs() {
     processes) echo "$node" .ci/s3 ;;
     browser) echo "$node" .ci/browser ;;
     clients) printf '%s\n' "$program" 'client clients examples bench/python .ci/clients .ci/client-packages .ci/version' ;;
-    recipes) echo "$program" .ci/recipes; echo kvnode/src/test/recipes ;;
+    recipes) echo "$program" .ci/recipes; echo kvnode/src/test/{recipes,openapi/spring-pom.xml} ;;
     live) echo "$operator $deployment" .ci/k3s examples/{orders,workers,search}/kubernetes.yaml ;;
     on-kubernetes) echo "$program $operator $deployment" .ci/readme ;;
     e2e | k3s) printf '%s\n' "$program" "$operator $deployment .ci/$1" ;;

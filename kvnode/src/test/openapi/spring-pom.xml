@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- .ci/openapi builds the Spring Boot example of docs/develop/clients.md with this, and names the client's jar in client.jar. -->
+<!-- .ci/openapi and .ci/recipes build their Spring Boot examples with this. The first names the client's jar in client.jar. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <parent>
@@ -17,17 +17,33 @@
   <dependencies>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-web</artifactId>
-    </dependency>
-    <!-- With this scope nothing has to be installed into the local repository. -->
-    <dependency>
-      <groupId>dev.kvorum</groupId>
-      <artifactId>kvorum-client</artifactId>
-      <version>0</version>
-      <scope>system</scope>
-      <systemPath>${client.jar}</systemPath>
+      <artifactId>spring-boot-starter</artifactId>
     </dependency>
   </dependencies>
+  <profiles>
+    <profile>
+      <id>web-with-client</id>
+      <activation>
+        <property>
+          <name>client.jar</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-web</artifactId>
+        </dependency>
+        <!-- With this scope nothing has to be installed into the local repository. -->
+        <dependency>
+          <groupId>dev.kvorum</groupId>
+          <artifactId>kvorum-client</artifactId>
+          <version>0</version>
+          <scope>system</scope>
+          <systemPath>${client.jar}</systemPath>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
   <build>
     <plugins>
       <plugin>

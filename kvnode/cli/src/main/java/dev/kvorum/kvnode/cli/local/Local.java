@@ -31,8 +31,8 @@ import picocli.CommandLine.Option;
       "  kv local stop                         stop all, and keep the data",
       "  kv local --data /tmp/other --client-port 8181 --admin-port 9181 --peer-port 7181",
       "",
-      "Each node is a 'kv serve' process; its log is FOLDER/nodeN/log/node.log, its pid"
-          + " FOLDER/nodeN/pid.",
+      "Each node is a 'kv serve' process, with its log in FOLDER/nodeN/log/node.log.",
+      "Its pid is the first line of FOLDER/nodeN/pid; the second is its start time.",
       "KVORUM_JAVA_OPTS adds JVM options to the nodes. To begin anew, stop and remove the folder."
     })
 public final class Local implements Callable<Integer> {

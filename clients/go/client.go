@@ -104,8 +104,8 @@ func (c *Client) Keyspace(name string) *Keyspace {
 	return c.keyspaces[name]
 }
 
-// Close closes the connections. Calls end after their present attempt, watches end with
-// [ErrClosed], and locks are lost.
+// Close closes the connections. Calls end after their present attempt, watches within seconds with
+// [ErrClosed], and locks are lost at their next renewal.
 func (c *Client) Close() {
 	c.pool.close()
 }

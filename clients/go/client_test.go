@@ -163,6 +163,37 @@ func TestATransactionDoesNotCommitAfterAFailedRead(t *testing.T) {
 	equal(t, outcome(err), "not done: forbidden")
 }
 
+func TestLosersOfAConflictRunOneAtATime(t *testing.T) {
+	t.Parallel()
+	node := startNode(t, strings.Replace(lines("412 precondition-failed", "424 not-done"), "200", "412", 1))
+	shop := connect(t, kvorum.Config{Endpoints: []string{node.url}, Timeout: 4 * time.Second})
+	transact := func(again func()) error {
+		runs := 0
+		return shop.Transact(t.Context(), func(tx *kvorum.Tx) error {
+			if runs++; runs > 1 {
+				again()
+			}
+			tx.Put("b", nil)
+			tx.Put("a", nil)
+			return nil
+		})
+	}
+	var second error
+	is(t, transact(func() { second = transact(func() { t.Error("it runs without the turn") }) }), kvorum.ErrConditionFailed)
+	is(t, second, kvorum.ErrConditionFailed)
+	is(t, second, context.DeadlineExceeded)
+	equal(t, strings.Contains(fmt.Sprint(second), `for "a"`), true)
+}
+
+func TestALockEndsWithItsClient(t *testing.T) {
+	t.Parallel()
+	client := must(kvorum.New(kvorum.Config{Endpoints: []string{startNode(t, answer("ok put")).url}}))
+	lock := must(client.Keyspace("default").Lock(t.Context(), "a", 10*time.Second))
+	client.Close()
+	<-lock.Context().Done()
+	is(t, context.Cause(lock.Context()), kvorum.ErrClosed)
+}
+
 func TestBadInputSendsNothing(t *testing.T) {
 	node := startNode(t, answer("ok put"))
 	shop, ctx := node.keyspace(t), t.Context()

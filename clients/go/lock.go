@@ -165,6 +165,9 @@ func (l *Lock) send(ctx context.Context, op Op) (Entry, error) {
 }
 
 func lossBy(err error) error {
+	if errors.Is(err, ErrClosed) {
+		return fmt.Errorf("%w: %w", ErrLockLost, err)
+	}
 	if errors.Is(err, ErrConditionFailed) || errors.Is(err, ErrNotFound) {
 		return fmt.Errorf("%w: its key was deleted or changed, or has expired", ErrLockLost)
 	}

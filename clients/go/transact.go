@@ -29,17 +29,18 @@ type Tx struct {
 func (k *Keyspace) Transact(ctx context.Context, function func(*Tx) error) error {
 	deadline, turns := deadlineOf(ctx, k.client.timeout), k.client.turns
 	conflict, err := k.runOnce(ctx, function, func(key string) (Entry, error) {
-		turns.take(ctx, key, deadline)()
+		turns.take(ctx, key, time.Until(deadline)/2)()
 		return k.Get(ctx, key)
 	})
 	if conflict == nil {
 		return err
 	}
-	defer turns.take(ctx, conflict.Key, deadline)()
+	defer turns.take(ctx, conflict.Key, time.Until(deadline))()
 	var pauses backoff
 	for pause := time.Duration(0); conflict != nil; pause = pauses.next() / 8 {
 		if stop := sleepBefore(ctx, deadline, pause); stop != nil {
-			return fmt.Errorf("kvorum: others keep changing the keys of the transaction: %w: %w", stop, conflict)
+			conflict.Detail = "others keep changing the keys of the transaction"
+			return fmt.Errorf("kvorum: %w: %w", stop, conflict)
 		}
 		conflict, err = k.runOnce(ctx, function, func(key string) (Entry, error) { return k.Get(ctx, key) })
 	}
@@ -80,7 +81,9 @@ func commitOps(reads map[string]Result, writes map[string]Op) (ops []Op) {
 			ops = append(ops, OpCheck(key, unchanged))
 		}
 	}
-	return slices.AppendSeq(ops, maps.Values(writes))
+	ops = slices.AppendSeq(ops, maps.Values(writes))
+	slices.SortFunc(ops, func(a, b Op) int { return cmp.Compare(a.key, b.key) }) // so rivals fail at one key, and share its turn
+	return ops
 }
 
 // Get returns a value or [ErrNotFound]. It sees the transaction's own writes.
@@ -148,10 +151,10 @@ func newTurns() turns {
 	return all
 }
 
-// take goes on without the turn after half of the time.
-func (t turns) take(ctx context.Context, key string, deadline time.Time) (release func()) {
+// take goes on without the turn after the timeout.
+func (t turns) take(ctx context.Context, key string, timeout time.Duration) (release func()) {
 	turn := t[crc32.ChecksumIEEE([]byte(key))%uint32(len(t))]
-	if turn.acquire(ctx, time.Until(deadline)/2) != nil {
+	if turn.acquire(ctx, timeout) != nil {
 		return func() {}
 	}
 	return turn.release

@@ -87,6 +87,32 @@ def test_a_lock_without_renewals_is_lost_before_its_ttl(start_node, connect):
         node.answers = [answer("ok delete")]
 
 
+def test_a_lock_ends_with_its_client(start_node):
+    client = kvorum.Client(start_node(answer("ok put")).config)
+    with pytest.raises(kvorum.LockLostError, match="closed"), client.keyspace().lock("a", ttl=10) as lock:
+        client.close()
+        assert lock.wait_lost()
+
+
+def test_losers_of_a_conflict_run_one_at_a_time(start_node):
+    def write(name, transaction):
+        runs.append(name)
+        transaction.put("b", "")
+        transaction.put("a", "")
+        if runs == ["first", "first"]:
+            lose("second")
+
+    def lose(name):
+        with pytest.raises(kvorum.ConditionFailedError, match="last 'a'"):
+            client.keyspace().transact(lambda transaction: write(name, transaction))
+
+    node, runs = start_node(lines("412 precondition-failed", "424 not-done").replace("200", "412", 1)), []
+    node.config.timeout = 4
+    with kvorum.Client(node.config) as client:
+        lose("first")
+    assert runs == ["first", "first", "second"]
+
+
 def test_a_cancelled_task_releases_the_lock_that_it_was_taking(start_node):
     cancelled = threading.Event()
     node = start_node(lambda: cancelled.wait() and answer("ok put"), answer("ok delete"))

@@ -137,6 +137,8 @@ class AsyncLock:
             except KvorumError as error:
                 if _is_loss(error):
                     self._stop(_KEY_GONE)
+                elif self._sender.pool.closed:
+                    self._stop("the client is closed")
                 elif not self._end:
                     log.warning("the lock %r was not renewed: %s", self.key, error)
 

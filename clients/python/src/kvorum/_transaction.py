@@ -82,8 +82,9 @@ class AsyncTransaction:
             key: replace(writes.get(key, Check(key)), if_match=entry.etag if entry else ANY, if_absent=not entry)
             for key, entry in self._reads.items()
         }
+        in_order = [each for _, each in sorted((writes | checked).items())]  # so rivals fail at one key
         try:
-            await self._keyspace.atomic([*self._locks.values(), *(writes | checked).values()])
+            await self._keyspace.atomic([*self._locks.values(), *in_order])
         except ConditionFailedError as conflict:
             if conflict.key in self._locks:
                 raise LockLostError(f"the lock {conflict.key!r} is lost") from None
@@ -103,13 +104,13 @@ async def transact(sender: Sender, keyspace: AsyncKeyspace, function: Callable[[
     loser takes the turn at that key, and first runs wait before they read it."""
     deadline = time.monotonic() + sender.config.timeout
 
-    async def take_turn(key: str) -> Callable[[], None]:
-        """Goes on without it after half of the time."""
+    async def take_turn(key: str, share: float = 1) -> Callable[[], None]:
+        """Goes on without it after this share of the time that is left."""
         turn = sender.turns[hash(key) % len(sender.turns)]
-        return turn.release if await turn.take((deadline - time.monotonic()) / 2) else lambda: None
+        return turn.release if await turn.take((deadline - time.monotonic()) * share) else lambda: None
 
     async def get_after_turn(key: str) -> Entry | None:
-        (await take_turn(key))()
+        (await take_turn(key, 0.5))()
         return await keyspace.get(key)
 
     end = await AsyncTransaction(keyspace, get_after_turn)._run(function)

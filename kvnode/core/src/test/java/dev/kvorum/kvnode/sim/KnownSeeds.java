@@ -17,13 +17,15 @@ public final class KnownSeeds {
   /** Runs the {@link Share} in the argument. Exits with 1 if a seed fails. */
   public static void main(String[] args) {
     List<Long> seeds = Share.parse(args[0]).of(LongStream.rangeClosed(1, COUNT).boxed().toList());
-    try {
-      for (Scenario.Kind kind : Scenario.Kind.values()) {
+    int exitCode = 0;
+    for (Scenario.Kind kind : Scenario.Kind.values()) {
+      try {
         SimulationTest.runs(kind, seeds, SECONDS);
+      } catch (RuntimeException | AssertionError e) {
+        e.printStackTrace(System.out);
+        exitCode = 1;
       }
-    } catch (RuntimeException | AssertionError e) {
-      e.printStackTrace(System.out);
-      System.exit(1);
     }
+    System.exit(exitCode);
   }
 }

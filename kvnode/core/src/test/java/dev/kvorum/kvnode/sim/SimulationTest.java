@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.JavaProcess;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.sim.checkers.JournalHistory;
 import dev.kvorum.kvnode.sim.clients.LeaderlessClient;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -188,20 +190,22 @@ class SimulationTest {
   private static final Map<Scenario.Kind, List<String>> RARE_CHANGES =
       Map.of(
           Scenario.Kind.STEADY,
-          List.of(
-              "level 1 to 4",
-              "level 2 to 4",
-              "level 3 to 4",
-              "back to level 1",
-              "back to level 2",
-              "back to level 3",
-              "snapshot chunks sent ahead"),
+          Stream.concat(levelChanges(), Stream.of("snapshot chunks sent ahead")).toList(),
           Scenario.Kind.COMPARED,
           List.of("comparisons failed"),
           Scenario.Kind.RECOVERED,
           List.of("nodes back after a fence", "acknowledged writes that were only saved"),
           Scenario.Kind.ZONED,
           List.of("shards with fewer replicas", "shards with more replicas"));
+
+  /** An upgrade from each older level, and a node's way back to it. */
+  private static Stream<String> levelChanges() {
+    return IntStream.range(FeatureLevel.FIRST, FeatureLevel.NEWEST)
+        .boxed()
+        .flatMap(
+            old ->
+                Stream.of("level " + old + " to " + FeatureLevel.NEWEST, "back to level " + old));
+  }
 
   private static List<Scenario.Kind> kinds() {
     String only = System.getProperty("sim.kind", "");

@@ -89,7 +89,9 @@ public final class RequestUsage {
       load.charge(UserLoad.REQUEST_BYTES + declared);
       response = admitted(service, declared);
     }
-    if (declared > SLICE_BYTES && !request.content().consumed() && !load.mayDiscard(declared)) {
+    if (declared > SLICE_BYTES
+        && !request.content().consumed()
+        && !load.mayDiscard(declared, Runtime.getRuntime().maxMemory())) {
       TrackedConnection.current().closeWithoutBody();
     }
     // The lines of an atomic batch have counted its refusal.

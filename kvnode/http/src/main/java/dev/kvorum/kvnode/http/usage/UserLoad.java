@@ -38,8 +38,11 @@ final class UserLoad {
   /** Long responses pay for the rest while they are sent. */
   private static final double EXPECTED_BYTES_MAX = 1 << 20;
 
-  /** Bodies are discarded at so many times the limit. */
-  private static final int DISCARD_FACTOR = 16;
+  /** Bodies are discarded at up to so many times the limit. */
+  private static final int DISCARD_FACTOR_MAX = 16;
+
+  /** They pass through the heap, and would keep a small one in full collections. */
+  private static final int HEAP_BYTES_PER_DISCARD_FACTOR = 28 << 20;
 
   private static final double NANOS_PER_SECOND = 1e9;
   private static final double AVERAGING_SECONDS = 0.5;
@@ -166,11 +169,12 @@ final class UserLoad {
   }
 
   /** Whether the body of a refused request may be read. Otherwise refusals overload the node. */
-  synchronized boolean mayDiscard(long bodyBytes) {
+  synchronized boolean mayDiscard(long bodyBytes, long heapBytes) {
     if (discardedNanos - clock.nanos() > DEBT_NANOS_MAX / 2) {
       return false;
     }
-    discardedNanos = plus(discardedNanos, (double) bodyBytes / DISCARD_FACTOR);
+    int factor = Math.clamp(heapBytes / HEAP_BYTES_PER_DISCARD_FACTOR, 1, DISCARD_FACTOR_MAX);
+    discardedNanos = plus(discardedNanos, (double) bodyBytes / factor);
     return true;
   }
 

@@ -8,10 +8,12 @@ import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.FakeClock;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Users send requests of 1 MiB to a node whose threads wait once it gets more than it can do. */
@@ -50,13 +52,15 @@ class ThrottleRateTest {
     assertTrue(flood(List.of(quiet), List.of(noisy), 30) < 100);
   }
 
-  @Test
-  void aThrottledUserHasOnlySomeOfItsRefusedBodiesRead() {
-    assertEquals(100, IntStream.range(0, 100).filter(_ -> noisy.mayDiscard(8 * MIB)).count());
+  @ParameterizedTest
+  @CsvSource({"16, 1", "54, 1", "230, 4", "467, 7", "8000, 7"})
+  void aThrottledUserHasFewerRefusedBodiesReadOnASmallerHeap(long heapMebibytes, int read) {
+    IntPredicate isRead = _ -> noisy.mayDiscard(8 * MIB, heapMebibytes * MIB);
+    assertEquals(100, IntStream.range(0, 100).filter(isRead).count());
 
     flood(List.of(noisy, quiet), List.of(), -1);
 
-    assertEquals(7, IntStream.range(0, 100).filter(_ -> noisy.mayDiscard(8 * MIB)).count());
+    assertEquals(read, IntStream.range(0, 100).filter(isRead).count());
   }
 
   @Test

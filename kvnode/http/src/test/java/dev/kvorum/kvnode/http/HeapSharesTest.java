@@ -78,6 +78,9 @@ class HeapSharesTest {
     }
     assertOthersGoOn();
     assertTrue(servers.client("GET /kv/default/a").closes());
+    for (int i = 0; i < 4; i++) {
+      assertTrue(openWatch().contains("200"), "and another one for watches");
+    }
     assertRefused("connections", servers.client("GET /watch/default"));
     String cookies = "GET /kv/default/a\r\nCookie: " + "c".repeat(6000);
     assertEquals(404, servers.client(cookies).status());
@@ -88,13 +91,9 @@ class HeapSharesTest {
 
   @Test
   void watchesLeaveRoomForOtherRequests() throws IOException {
-    servers.store.changes =
-        _ -> new ChangesResult.Page(HashRange.ALL, 1, List.of(), ShardScan.Rest.NOTHING);
     String status;
     do {
-      RawConnection watch = connect();
-      watch.send(RawConnection.latin1("GET /watch/default HTTP/1.1\r\nHost: localhost\r\n\r\n"));
-      status = watch.line();
+      status = openWatch();
     } while (status.contains("200") && open.size() < 1000);
     assertTrue(status.contains("503") && open.size() > 300, status + " for watch " + open.size());
     assertTrue(servers.client("GET /watch/default").closes(), "a refused watch keeps no place");
@@ -109,6 +108,15 @@ class HeapSharesTest {
     }
     HeapAccount other = heap.account(HeapShare.MEMORY_ENGINE);
     assertTrue(other.freeBytes() > other.guaranteedBytes() + (1 << 20));
+  }
+
+  /** Returns the status line. */
+  private String openWatch() throws IOException {
+    servers.store.changes =
+        _ -> new ChangesResult.Page(HashRange.ALL, 1, List.of(), ShardScan.Rest.NOTHING);
+    RawConnection watch = connect();
+    watch.send(RawConnection.latin1("GET /watch/default HTTP/1.1\r\nHost: localhost\r\n\r\n"));
+    return watch.line();
   }
 
   private static String largestBatch() {

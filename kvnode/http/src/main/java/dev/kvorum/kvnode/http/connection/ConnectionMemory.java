@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reserves the heap of one port's connections. When the share is used up, a few spare places each
  * serve one request and close: so idle connections keep neither a deletion nor a probe out. Tenants
- * with few connections may stay in half of those places. Any thread.
+ * with few connections may stay in half of those places, and with watches in a further quarter. Any
+ * thread.
  */
 public final class ConnectionMemory {
   /** Helidon's buffer of 8 KiB, the thread's stack, and a small request. */
@@ -58,6 +59,9 @@ public final class ConnectionMemory {
   /** A lasting place is taken before its tenant is known, so this pool gives out only a reserve. */
   private final FairPool ofTenants;
 
+  /** Only a watch must stay, so a tenant's other connections can't use up this reserve. */
+  private final FairPool ofWatches;
+
   public ConnectionMemory(HeapBudget heap, int bytesEach, int connectionsMax) {
     account = heap.account(HeapShare.CONNECTIONS);
     this.bytesEach = bytesEach;
@@ -67,6 +71,8 @@ public final class ConnectionMemory {
     spare = new Semaphore(spareMax, true);
     held = heap.ledger("connections");
     ofTenants = new FairPool(held, PoolSize.ofPlaces(0, spareMax / 2), Clock.SYSTEM);
+    ofWatches =
+        new FairPool(TenantLedger.unlisted(), PoolSize.ofPlaces(0, spareMax / 4), Clock.SYSTEM);
   }
 
   /** Further ones wait in the kernel's backlog, where they take no heap. */
@@ -107,6 +113,7 @@ public final class ConnectionMemory {
     private final Kind kind;
     private long headBytes;
     private volatile @Nullable Requester owner;
+    private volatile @Nullable Requester reservedWatcher;
 
     private Place(Kind kind) {
       this.kind = kind;
@@ -131,11 +138,22 @@ public final class ConnectionMemory {
 
     /** Whether it may serve further requests. Any thread. */
     boolean isLasting() {
-      return kind == Kind.LASTING || owner != null;
+      return kind == Kind.LASTING || owner != null || reservedWatcher != null;
+    }
+
+    boolean tryAdmitWatch(Requester requester) {
+      if (reservedWatcher != null || hasRoomForWatch(requester.tenant())) {
+        return true;
+      }
+      if (!ofWatches.tryReserve(requester, 1)) {
+        return false;
+      }
+      reservedWatcher = requester;
+      return true;
     }
 
     /** Watches stay for long, so they leave the last places to other requests and tenants. */
-    boolean hasRoomForWatch(Tenant tenant) {
+    private boolean hasRoomForWatch(Tenant tenant) {
       boolean hasPlenty =
           lasting.availablePermits() >= lastingMax / 16
               && account.freeBytes() >= account.guaranteedBytes() / 4;
@@ -164,6 +182,9 @@ public final class ConnectionMemory {
         held.add(counted.tenant(), -1);
       } else if (counted != null) {
         ofTenants.release(counted, 1);
+      }
+      if (reservedWatcher != null) {
+        ofWatches.release(reservedWatcher, 1);
       }
       account.release(bytesEach + headBytes);
       switch (kind) {

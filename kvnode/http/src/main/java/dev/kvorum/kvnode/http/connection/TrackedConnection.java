@@ -171,8 +171,8 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
     return place.isLasting();
   }
 
-  public boolean hasRoomForWatch() {
-    return place.hasRoomForWatch(requester.tenant());
+  public boolean tryAdmitWatch() {
+    return place.tryAdmitWatch(requester);
   }
 
   /**

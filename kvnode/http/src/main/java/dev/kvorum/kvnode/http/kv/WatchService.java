@@ -109,7 +109,7 @@ public final class WatchService implements Gate.Guarded {
     }
     TrackedConnection connection = TrackedConnection.current();
     connection.admit(caller.name(), keyspace);
-    if (!connection.hasRoomForWatch()) {
+    if (!connection.tryAdmitWatch()) {
       return noRoom(HeapProblems.CONNECTIONS);
     }
     Optional<ChangeStream> stream =

@@ -286,8 +286,9 @@ public final class Simulation {
     }
     // Some may have met no operation of a quiet node yet.
     nodes.forEach(node -> node.disk().faults().cancel());
-    ConvergenceChecker.newestMap(nodes).shards().stream()
-        .filter(shard -> !ConvergenceChecker.newestMap(nodes).isLeaderless(shard))
+    ClusterState map = ConvergenceChecker.newestMap(nodes);
+    ConvergenceChecker.shardsThatCanServe(map)
+        .filter(shard -> !map.isLeaderless(shard))
         .forEach(shard -> convergenceChecker.check(shard.id()));
   }
 
@@ -298,7 +299,7 @@ public final class Simulation {
         .or(() -> lossAdministrator.flatMap(LossAdministrator::unfinished))
         .or(
             () ->
-                map.shards().stream()
+                ConvergenceChecker.shardsThatCanServe(map)
                     .flatMap(shard -> convergenceChecker.missing(shard).stream())
                     .findFirst())
         .or(() -> nemesis.hasLostNoNode() ? ConvergenceChecker.unfinished(map) : Optional.empty())

@@ -153,6 +153,17 @@ public final class ConvergenceChecker {
                     .findFirst());
   }
 
+  /** A new shard that was placed on lost nodes has no keys, and may wait for other nodes. */
+  public static Stream<ShardDescriptor> shardsThatCanServe(ClusterState map) {
+    return map.shards().stream()
+        .filter(
+            shard ->
+                shard.phase() != ShardPhase.FOUNDING
+                    || hasRoom(map)
+                    || 2 * shard.nodes().stream().filter(map::isDead).count()
+                        < shard.nodes().size());
+  }
+
   private static boolean hasRoom(ClusterState map) {
     long usable = map.nodes().stream().filter(node -> node.state().isUsable()).count();
     return map.keyspaces().stream().allMatch(space -> space.replicationFactor() <= usable);

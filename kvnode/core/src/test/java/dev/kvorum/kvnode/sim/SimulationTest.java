@@ -69,6 +69,14 @@ class SimulationTest {
     runs(Scenario.Kind.TRANSACTED, List.of(9_400_269L), 10);
   }
 
+  /** Only the leader applies a split. Its engine is damaged before it has opened the child. */
+  @Test
+  @Tag("gate")
+  @Tag("simulation")
+  void rebuildsOfAParentLeaveACopyOfItsChild() {
+    runs(Scenario.Kind.RECOVERED, List.of(9_500_215L), 10);
+  }
+
   /** In a JVM with both compilers, which pays off for so much work. */
   @Test
   @Tag("gate")

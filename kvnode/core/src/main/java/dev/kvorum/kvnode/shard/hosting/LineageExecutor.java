@@ -175,6 +175,13 @@ record LineageExecutor(LocalLineage lineage, EventLog events, Runnable review)
   }
 
   @Override
+  public boolean hasPendingChild(Engine parent) {
+    return lineage.pendingChildIds().stream()
+        .flatMap(child -> lineage.ancestry(child).split().stream())
+        .anyMatch(split -> split.parent().engine() == parent);
+  }
+
+  @Override
   public void settled(Engine engine, long index) {
     ((TransferringEngine) engine).snapshotSaved(index);
   }

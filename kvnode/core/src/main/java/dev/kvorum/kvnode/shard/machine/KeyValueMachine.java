@@ -211,6 +211,11 @@ public final class KeyValueMachine implements StateMachine {
     return shardLineage.isNeeded(engine);
   }
 
+  /** See {@link ShardLineage#hasPendingChild}. */
+  public boolean hasPendingChild() {
+    return shardLineage.hasPendingChild(engine);
+  }
+
   /** A durable snapshot has the state as of an index. */
   public void settled(long index) {
     shardLineage.settled(engine, index);

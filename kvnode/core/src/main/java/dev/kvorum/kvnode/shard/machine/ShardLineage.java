@@ -75,6 +75,9 @@ public interface ShardLineage {
    */
   boolean isNeeded(Engine engine);
 
+  /** Whether this engine has applied a split whose child is yet to be opened here. */
+  boolean hasPendingChild(Engine parent);
+
   /** A durable snapshot has the engine's content as of an applied index. */
   void settled(Engine engine, long index);
 }

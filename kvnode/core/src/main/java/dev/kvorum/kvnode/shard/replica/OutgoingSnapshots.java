@@ -7,6 +7,8 @@ import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.raft.RaftStatus;
+import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
+import dev.kvorum.kvnode.shard.machine.StateMachine;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -140,12 +142,17 @@ final class OutgoingSnapshots {
   }
 
   /** Called after {@link #tick}, while the engine is at the applied index. */
-  void beginTransfers(RaftCore core, Engine engine) {
+  void beginTransfers(RaftCore core, StateMachine machine) {
+    Engine engine = machine.engine();
     if (!offers.isEmpty()) {
       advanceOffers(core, engine);
     }
     // A transfer would meet the damage that has ended the last one.
     if (waiting.isEmpty() || context.damage().byReplica().containsKey(options.replica())) {
+      return;
+    }
+    // The snapshot lacks the child's keys, and only an opened child protects them (safety rule D2).
+    if (machine.keyValues().filter(KeyValueMachine::hasPendingChild).isPresent()) {
       return;
     }
     for (long peer : ready(core)) {

@@ -415,7 +415,7 @@ final class ReplicaDriver {
     }
     outgoing.tick(core);
     if (!install.isUnderWay()) { // otherwise the engine isn't at the applied index
-      outgoing.beginTransfers(core, machine.engine());
+      outgoing.beginTransfers(core, machine);
       compactor.check(core, machine, outgoing.pinned(core));
     }
     publishStatus();

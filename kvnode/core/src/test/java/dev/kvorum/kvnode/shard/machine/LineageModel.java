@@ -103,6 +103,11 @@ public final class LineageModel implements ShardLineage {
   }
 
   @Override
+  public boolean hasPendingChild(Engine parent) {
+    return false;
+  }
+
+  @Override
   public boolean isNeeded(Engine engine) {
     return false;
   }

@@ -48,6 +48,11 @@ public class NoLineage implements ShardLineage {
   }
 
   @Override
+  public boolean hasPendingChild(Engine parent) {
+    return false;
+  }
+
+  @Override
   public boolean isNeeded(Engine engine) {
     return false;
   }

@@ -56,6 +56,8 @@ class SnapshotRoomTest {
   /** The engines, which can be marked as needed by other replicas. */
   private boolean mayNotBeReplaced;
 
+  private boolean hasPendingChild;
+
   @BeforeEach
   void leaveOneBehind(@TempDir Path folder) {
     var lineage =
@@ -63,6 +65,11 @@ class SnapshotRoomTest {
           @Override
           public boolean isNeeded(Engine engine) {
             return mayNotBeReplaced;
+          }
+
+          @Override
+          public boolean hasPendingChild(Engine parent) {
+            return hasPendingChild;
           }
         };
     group = new TestGroup(folder, 3, EngineUnderTest.ROCKSDB, TestGroup.SMALL, lineage);
@@ -97,6 +104,17 @@ class SnapshotRoomTest {
           return true;
         };
     catchUp();
+  }
+
+  @Test
+  void aParentSendsNoSnapshotUntilItsChildIsOpened() {
+    hasPendingChild = true;
+    group.delivers = _ -> true;
+    group.passMillis(60_000);
+    assertEquals(0, snapshotsSent());
+    hasPendingChild = false;
+    catchUp();
+    assertEquals(1, snapshotsSent());
   }
 
   /** The file alone would fit. */

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
@@ -100,7 +101,7 @@ final class EmbeddedCluster implements AutoCloseable {
    */
   void await(Duration steady, Callable<String> trouble) throws Exception {
     long begun = System.nanoTime();
-    for (long troubledAt = begun; ; Thread.sleep(100)) {
+    for (var soundSince = OptionalLong.empty(); ; Thread.sleep(100)) {
       if (!crashes.isEmpty()) {
         throw new AssertionError("a node has crashed", crashes.getFirst());
       }
@@ -111,13 +112,14 @@ final class EmbeddedCluster implements AutoCloseable {
         }
       }
       String found = trouble.call();
-      if (!found.isEmpty()) {
-        troubledAt = System.nanoTime();
-        if (troubledAt - begun
-            > Duration.ofSeconds(Long.getLong("damage.seconds", 180)).toNanos()) {
+      long now = System.nanoTime();
+      // From the end of a check, as its own reads may uncover damage.
+      soundSince = found.isEmpty() ? OptionalLong.of(soundSince.orElse(now)) : OptionalLong.empty();
+      if (soundSince.isEmpty()) {
+        if (now - begun > Duration.ofSeconds(Long.getLong("damage.seconds", 180)).toNanos()) {
           throw new OutOfTime(found);
         }
-      } else if (System.nanoTime() - troubledAt >= steady.toNanos()) {
+      } else if (now - soundSince.getAsLong() >= steady.toNanos()) {
         return;
       }
     }

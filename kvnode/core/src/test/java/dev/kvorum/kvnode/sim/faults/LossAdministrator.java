@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceStep;
 import dev.kvorum.kvnode.meta.LossCommand;
 import dev.kvorum.kvnode.meta.MetaCommand;
+import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.OperationCommand;
@@ -159,6 +160,8 @@ public final class LossAdministrator {
             .filter(each -> !each.shards().isEmpty());
     if (keyspace.isDropped() || keyspace.settings().closed() && random.nextInt(4) == 0) {
       send(core, new KeyspaceCommand.Undrop(keyspace.id(), now));
+    } else if (loss.isPresent() && !context.hasRequests() && hasNoUsableNode(map)) {
+      map.nodes().forEach(node -> send(core, new NodeCommand.NodeUndrained(node.id())));
     } else if (loss.isPresent()) {
       giveUp(core, map, loss.get(), now);
     } else if (context.hasFaults() && random.nextInt(5) == 0) {
@@ -167,6 +170,11 @@ public final class LossAdministrator {
           new OperationCommand.WantShards(
               keyspace.name(), random.nextInt(2, 6), "asked", OperationImpact.NONE, now));
     }
+  }
+
+  /** Then the successor of a lost shard waits for a node, and the status says so. */
+  private static boolean hasNoUsableNode(ClusterState map) {
+    return map.nodes().stream().noneMatch(node -> node.state().isUsable());
   }
 
   private void create(NodeComponents core, ClusterState map, long now) {

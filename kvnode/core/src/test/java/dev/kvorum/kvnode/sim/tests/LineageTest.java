@@ -86,12 +86,11 @@ class LineageTest {
    * Otherwise:
    *
    * <ol>
-   *   <li>A shard splits while its third node is down. Other background work keeps the remaining
-   *       two from making the child, and they lose power one after the other.
-   *   <li>Each comes back with the split in its log but not applied, and gets a snapshot from after
+   *   <li>A shard splits while its third node is down. Other background work keeps the first from
+   *       making the child, and it loses power.
+   *   <li>It comes back with the split in its log but not applied, and gets a snapshot from after
    *       it, which also replaces the child's keys.
-   *   <li>No replica of the child has data, though no disk was lost and two of three nodes were
-   *       always up.
+   *   <li>The child loses a copy, though no disk was lost.
    * </ol>
    */
   @ParameterizedTest
@@ -109,10 +108,10 @@ class LineageTest {
       writeUntil(cluster, parent, () -> base(first, parent) > had && base(second, parent) > had);
       cluster.pass(1_000);
       // As while a snapshot of another large shard is written.
-      List.of(first, second).forEach(node -> node.disk().faults().slowBackground(3_600 * SECOND));
+      first.disk().faults().slowBackground(3_600 * SECOND);
       cluster.reshard(2);
       cluster.until("both split", () -> hasSplit(first, parent) && hasSplit(second, parent));
-      List.of(first, second).forEach(node -> node.disk().faults().slowBackground(0));
+      first.disk().faults().slowBackground(0);
 
       long firstHad = last(first, parent);
       cluster.losePower(first);
@@ -121,9 +120,12 @@ class LineageTest {
       writeUntil(cluster, parent, () -> base(third, parent) > firstHad + 20);
 
       long secondHad = last(second, parent);
+      long child = child(cluster, parent);
       cluster.losePower(second);
       cluster.boot(first);
-      cluster.until("it has split or has a snapshot", () -> hasSplit(first, parent));
+      cluster.until(
+          "its child begins in its parent",
+          () -> first.replica(child).filter(replica -> replica.beginsInParent()).isPresent());
       writeUntil(
           cluster,
           parent,

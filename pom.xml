@@ -14,7 +14,7 @@
   </licenses>
 
   <modules>
-    <module>client</module>
+    <module>clients/java</module>
     <module>chaos</module>
     <module>kvnode/raft</module>
     <module>kvnode/engine</module>

@@ -37,24 +37,24 @@ PARTS
 # Prints pathspecs of git; an exclusion holds for its line.
 inputs() {
   local seeds=':!kvnode/core/src/test/resources/sim/mutants.txt' # only a cache
-  local program='LICENSE client kvnode :!*/src/test/*' node="LICENSE client chaos kvnode $seeds"
-  local operator='client chaos operator' deployment='helm manifests rbac .ci/kubernetes .ci/version kvnode/bin/image'
+  local program='LICENSE clients/java kvnode :!*/src/test/*' node="LICENSE clients/java chaos kvnode $seeds"
+  local operator='clients/java chaos operator' deployment='helm manifests rbac .ci/kubernetes .ci/version kvnode/bin/image'
   echo pom.xml .mvn .ci/run .ci/gate .ci/commands .ci/conda-forge .ci/reports .ci/second-tries
   case $1 in
     verify) echo . ;;
-    simulation) echo client chaos kvnode/raft kvnode/engine kvnode/core "$seeds" ;;
+    simulation) echo clients/java chaos kvnode/raft kvnode/engine kvnode/core "$seeds" ;;
     unit | examples) echo "$node" ;;
     long-processes) echo "$node" bench/run bench/large bench/scripts/large bench/scripts/cluster.sh ;;
     engine) echo kvnode/engine ;;
     operator) echo "$operator" helm .ci/promtool ;;
-    java-17) echo client clients/cases.json kvnode/http/src/main/java kvnode/http/src/test/resources ;;
+    java-17) echo clients/cases.json kvnode/http/src/main/java kvnode/http/src/test/resources ;;
     try-it) echo "$program" .ci/readme ;;
     backup-drill) echo "$program" .ci/backup-drill .ci/s3 ;;
     watch-clients) printf '%s\n' "$program" 'kvnode/src/test/js docs/develop/watch.md .ci/watch-clients' ;;
     spring-boot) echo "$program" .ci/openapi; echo kvnode/src/test/openapi ;;
     processes) echo "$node" .ci/s3 ;;
     browser) echo "$node" .ci/browser ;;
-    clients) printf '%s\n' "$program" 'client clients examples bench/python .ci/clients .ci/client-packages .ci/version' ;;
+    clients) printf '%s\n' "$program" 'clients examples bench/python .ci/clients .ci/client-packages .ci/version' ;;
     recipes) echo "$program" .ci/recipes; echo kvnode/src/test/{recipes,openapi/spring-pom.xml} ;;
     live) echo "$operator $deployment" .ci/k3s examples/{orders,workers,search}/kubernetes.yaml ;;
     on-kubernetes) echo "$program $operator $deployment" .ci/readme ;;
@@ -246,7 +246,7 @@ part_operator() {
   expect_tests StartupTrainingTest
 }
 
-part_java_17() { maven package -pl client -am -Djvm="$java_17"; }
+part_java_17() { maven package -pl clients/java -am -Djvm="$java_17"; }
 
 part_try_it() {
   [ ! -e kvnode/target ] || fail 'something was built before kv local'

@@ -7,7 +7,7 @@ is_stale() {
   local built=$jar root=${home%/*}
   [ -f "$jar" ] && [ -d "$program/lib" ] || return 0
   if [ "$stamp" -nt "$built" ]; then built=$stamp; fi
-  [ -n "$(find {"$home","$home"/*,"$root/client"}/{src/main,pom.xml} "$root/pom.xml" -newer "$built" -print -quit 2>/dev/null)" ]
+  [ -n "$(find {"$home","$home"/*,"$root/clients/java"}/{src/main,pom.xml} "$root/pom.xml" -newer "$built" -print -quit 2>/dev/null)" ]
 }
 
 # Without the right to change the sources one has changed nothing, and runs what others have built.

@@ -24,7 +24,7 @@ class SharedCasesTest {
   private final JsonNode table;
 
   SharedCasesTest() throws IOException {
-    table = new ObjectMapper().readTree(Path.of("../clients/cases.json").toFile());
+    table = new ObjectMapper().readTree(Path.of("../cases.json").toFile());
   }
 
   @TestFactory

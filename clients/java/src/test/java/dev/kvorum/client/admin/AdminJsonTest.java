@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Compares the records with what nodes send: their golden files, and those of 0.1.0. */
 class AdminJsonTest {
 
-  private static final Path GOLDEN = Path.of("../kvnode/http/src/test/resources/http");
+  private static final Path GOLDEN = Path.of("../../kvnode/http/src/test/resources/http");
   private static final Path GOLDEN_0_1_0 = Path.of("src/test/resources/admin/0.1.0");
   private static final ObjectMapper JSON = new ObjectMapper();
 

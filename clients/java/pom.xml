@@ -5,6 +5,7 @@
     <groupId>dev.kvorum</groupId>
     <artifactId>kvorum</artifactId>
     <version>0.5.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>kvorum-client</artifactId>
   <name>Kvorum client for Java</name>

@@ -24,7 +24,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: backup
-        image: docker.io/kvorum/backup:0.5.0
+        image: docker.io/kvorum/backup:0.6.0
         imagePullPolicy: IfNotPresent
         args: [backup, salvage, --data, /data/kvorum, --scratch, /tmp, --to, "s3://backups/demo"]
         envFrom:

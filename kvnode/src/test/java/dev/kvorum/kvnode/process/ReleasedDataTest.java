@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * This build opens the data of each release and finds every key. {@code
  * src/test/resources/released} has the data directories of three killed nodes and the rows of
  * earlier scans: of 0.1.0 for each engine, and of the later releases with a keyspace of each kind
- * and two backups. 0.4.0 also has a backup with increments.
+ * and two backups. The releases from 0.4.0 on also have a backup with increments.
  */
 @Timeout(600)
 @Tag("process")
@@ -72,7 +72,8 @@ class ReleasedDataTest {
         "sessions",
         "carts",
         "restored",
-        "feed");
+        "feed"),
+    FIFTH("5ad8f53f", 5, FOURTH.backedUp.toArray(String[]::new));
 
     final String data;
     final int level;
@@ -201,8 +202,21 @@ class ReleasedDataTest {
   }
 
   @Test
-  void incrementsOfTheFourthReleaseAreVerifiedAndRestored() throws Exception {
-    unpack(Release.FOURTH.data);
+  void theFifthReleaseKeepsTheLimitsOfAUserAndALogOfWrites() throws Exception {
+    unpack(Release.FIFTH.data);
+    start(folder.resolve("cluster"));
+    kv("upgrade", "finish");
+
+    JsonNode limits = admin("users/orders").path("limits");
+    assertEquals(500, limits.path("requestsPerSecond").asInt(), limits::toString);
+    assertEquals(10 << 20, limits.path("bytesPerSecond").asInt(), limits::toString);
+    assertTrue(admin("keyspaces/feed").path("logWrites").asBoolean());
+  }
+
+  @ParameterizedTest
+  @EnumSource(from = "FOURTH")
+  void incrementsOfAReleaseAreVerifiedAndRestored(Release release) throws Exception {
+    unpack(release.data);
     start(folder.resolve("cluster"));
     String points = "--in=" + folder.resolve("points");
     kv("backup", "verify", "latest", points);

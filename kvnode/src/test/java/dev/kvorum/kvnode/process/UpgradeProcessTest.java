@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 class UpgradeProcessTest {
 
   private static final int NODES = 3;
-  private static final int RELEASED_LEVEL = 4;
+  private static final int RELEASED_LEVEL = FeatureLevel.NEWEST - 1;
   private static final int KEYS_PER_STEP = 10;
   private static final List<String> KEYSPACES =
       List.of("default", "lmdb", "leveldb", "memory", KeyspaceWriter.LEADERLESS);

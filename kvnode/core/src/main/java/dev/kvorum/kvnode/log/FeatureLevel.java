@@ -150,7 +150,7 @@ public final class FeatureLevel {
   public static final int USAGE = 5;
 
   /** The newest one that this build knows. */
-  public static final int NEWEST = 5;
+  public static final int NEWEST = 6;
 
   private FeatureLevel() {}
 
@@ -162,6 +162,7 @@ public final class FeatureLevel {
       case 3 -> "0.3.0";
       case 4 -> "0.4.0";
       case 5 -> "0.5.0";
+      case 6 -> "0.6.0";
       default -> "a later version";
     };
   }

@@ -88,7 +88,6 @@ class AgreementTest {
             .matcher(section)
             .results()
             .flatMap(block -> block.group(1).lines())
-            .filter(line -> !line.matches("(microk8s enable|sudo snap alias|export) .*"))
             .takeWhile(line -> !line.contains(" -X PUT "))
             .toList();
     assertTrue(commands.size() <= 5, commands::toString);

@@ -5,7 +5,8 @@
  * of all shards but the home, whose entry then decides. If that node fails, the leaders of the
  * shards finish its work. Clocks decide only when they begin with that.
  *
- * <p>Threads: a request's own, and a virtual thread for each further shard and each cleanup. Timers
- * run at the node's ticks.
+ * <p>This package starts no threads. The request's thread begins each attempt and waits for its
+ * result. The thread that delivers a shard's answer sends the next step, so no callback may block.
+ * Timers run at the node's ticks.
  */
 package dev.kvorum.kvnode.shard.transaction;

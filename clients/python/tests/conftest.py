@@ -14,6 +14,10 @@ from kvorum._runtime import Asyncio
 TABLE = json.loads((Path(__file__).parents[2] / "cases.json").read_text())
 
 
+def pytest_addoption(parser):
+    parser.addoption("--record", action="store_true", help="add the new members of the public API to public-api.txt")
+
+
 def answer(name):
     answers, (status, _, kind) = TABLE["answers"], name.partition(" ")
     if not status.isdecimal():

@@ -60,7 +60,6 @@
     <jdk.versions>[25,26)</jdk.versions>
     <!-- All warnings are errors. -->
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
-    <lint.skip>${maven.test.skip}</lint.skip>
     <!-- "path" is off because the linters have target/test-classes on their class path, which a module without tests lacks. -->
     <lint>-Xlint:all,-serial,-processing,-requires-automatic,-classfile,-path</lint>
     <!-- Rules of Error Prone that don't fit this code:
@@ -82,8 +81,10 @@
     <!-- Picocli sets its fields by reflection. Any field of the CRD may be missing, as in the classes of the Kubernetes client.
          The few users of an AtomicReference that may be empty check for null themselves. -->
     <nullaway>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.kvorum -XepOpt:NullAway:UnannotatedSubPackages=dev.kvorum.operator.api -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ArgGroup,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec -XepOpt:NullAway:IgnoreLibraryModelsFor=java.util.concurrent.atomic.AtomicReference.get</nullaway>
-    <!-- docs/internals/testing.md explains the tags. -->
+    <!-- docs/internals/writing-tests.md explains the tags. -->
     <test.groups>smoke | !(process | browser | gate | slow | soak | e2e)</test.groups>
+    <!-- A test that -Dtest= names is in one module, and the modules that are built before it lack it. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <!-- JVMs that share a module's test classes out among them. -->
     <test.forks>2</test.forks>
     <!-- Options of the tests' JVM, after those that all of them need. -->
@@ -252,18 +253,6 @@
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error-prone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
             <showWarnings>true</showWarnings>
           </configuration>
           <executions>
@@ -277,43 +266,6 @@
               <id>default-testCompile</id>
               <configuration>
                 <failOnWarning>false</failOnWarning>
-              </configuration>
-            </execution>
-            <execution>
-              <!-- The linters take three times as long as the compiler. So they get a compilation of their own in "mvn verify", and
-                   "mvn test" and "mvn package" are quick. Unlike "compile", this goal leaves the module's artifact alone. -->
-              <id>lint-main</id>
-              <phase>verify</phase>
-              <goals>
-                <goal>testCompile</goal>
-              </goals>
-              <configuration>
-                <skip>${lint.skip}</skip>
-                <compileSourceRoots>${project.build.sourceDirectory}</compileSourceRoots>
-                <outputDirectory>${project.build.directory}/lint/main</outputDirectory>
-                <proc>full</proc>
-                <compilerArgs combine.children="append">
-                  <arg>${lint}</arg>
-                  <arg>-Xplugin:ErrorProne ${error-prone.off} ${error-prone.options} ${nullaway}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-            <execution>
-              <id>lint-test</id>
-              <phase>verify</phase>
-              <goals>
-                <goal>testCompile</goal>
-              </goals>
-              <configuration>
-                <skip>${lint.skip}</skip>
-                <compileSourceRoots>${project.build.testSourceDirectory}</compileSourceRoots>
-                <outputDirectory>${project.build.directory}/lint/test</outputDirectory>
-                <proc>full</proc>
-                <compilerArgs combine.children="append">
-                  <!-- Tests hold resources for their scope alone, and may use what is deprecated or restricted. -->
-                  <arg>${lint},-try,-deprecation,-restricted</arg>
-                  <arg>-Xplugin:ErrorProne ${error-prone.off} ${error-prone.options} ${error-prone.tests.off} -Xep:NullAway:OFF</arg>
-                </compilerArgs>
               </configuration>
             </execution>
           </executions>
@@ -443,22 +395,88 @@
       </build>
     </profile>
     <profile>
-      <!-- Error Prone depends on the compiler's own classes too, and a newer javac or javadoc has new warnings. -->
+      <!-- javac's warnings, Error Prone and NullAway. They take three times as long as the compiler, so they get a compilation of their
+           own, which the gate runs. They use the compiler's own classes, and so need JDK 25. -->
+      <id>lint</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <execution>
+                <!-- Unlike "compile", this goal leaves the module's artifact alone. -->
+                <id>lint-main</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>testCompile</goal>
+                </goals>
+                <configuration>
+                  <compileSourceRoots>${project.build.sourceDirectory}</compileSourceRoots>
+                  <outputDirectory>${project.build.directory}/lint/main</outputDirectory>
+                  <proc>full</proc>
+                  <compilerArgs combine.children="append">
+                    <arg>${lint}</arg>
+                    <arg>-Xplugin:ErrorProne ${error-prone.off} ${error-prone.options} ${nullaway}</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>lint-test</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>testCompile</goal>
+                </goals>
+                <configuration>
+                  <compileSourceRoots>${project.build.testSourceDirectory}</compileSourceRoots>
+                  <outputDirectory>${project.build.directory}/lint/test</outputDirectory>
+                  <proc>full</proc>
+                  <compilerArgs combine.children="append">
+                    <!-- Tests hold resources for their scope alone, and may use what is deprecated or restricted. -->
+                    <arg>${lint},-try,-deprecation,-restricted</arg>
+                    <arg>-Xplugin:ErrorProne ${error-prone.off} ${error-prone.options} ${error-prone.tests.off} -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- A newer javac or javadoc has new warnings. -->
       <id>newer-jdk</id>
       <activation>
         <jdk>[26,)</jdk>
       </activation>
       <properties>
         <jdk.versions>[25,)</jdk.versions>
-        <lint.skip>true</lint.skip>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
       </properties>
     </profile>
     <profile>
-      <!-- The tests of the gate in one run: those of "mvn verify", and those with this tag, some of them in the place of short ones. -->
+      <!-- Adds the long unit tests and the short tests with processes. It is active with -Dtest=, so that such a test runs when it is named. -->
       <id>gate</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
       <properties>
-        <test.groups>!(e2e | browser) &amp; (gate | !(slow | soak | short))</test.groups>
+        <test.groups>!(browser | slow | soak | e2e)</test.groups>
       </properties>
     </profile>
     <profile>
@@ -468,7 +486,6 @@
         <test.groups>browser</test.groups>
         <!-- The other modules then start no JVM to look for the tag. -->
         <test>dev.kvorum.kvnode.console.*Test</test>
-        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <test.forks>1</test.forks>
       </properties>
     </profile>

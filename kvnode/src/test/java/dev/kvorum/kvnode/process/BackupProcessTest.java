@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kv backup} with real nodes. */
 @Tag("process")
+@Tag("slow")
 @Timeout(1800)
 class BackupProcessTest {
 

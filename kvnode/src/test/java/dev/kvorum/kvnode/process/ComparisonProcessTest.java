@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code kv shards compare} and {@code replace} with real nodes, and a keyspace for each engine.
  */
 @Tag("process")
+@Tag("slow")
 @Timeout(1800)
 class ComparisonProcessTest {
   private static final int DAMAGED = 2;

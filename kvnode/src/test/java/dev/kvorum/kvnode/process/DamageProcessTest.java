@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real nodes whose files are damaged or lost, with a keyspace for each engine. */
 @Tag("process")
 @Tag("slow")
-@Tag("gate")
 @Timeout(1800)
 class DamageProcessTest {
   private static final int KEYS = 40;

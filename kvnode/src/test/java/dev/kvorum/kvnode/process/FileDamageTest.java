@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.log.WalDamagedException;
-import dev.kvorum.kvnode.sim.Share;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,12 +36,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Does each {@link FileDamage} to each kind of file that a data directory with all engines has, and
- * to each {@link MarkerFile}. {@code -Dsim.share=2/5} runs a share of the cases, and {@code
- * -Ddamage.case=} those that match a pattern.
+ * to each {@link MarkerFile}. {@code -Ddamage.case=} runs the cases that match a pattern.
  */
 @Tag("process")
 @Tag("slow")
-@Tag("gate")
 class FileDamageTest {
 
   private static final List<String> KEYSPACES =
@@ -51,9 +48,6 @@ class FileDamageTest {
 
   /** A warning needs a moment to appear. */
   private static final Duration STEADY = Duration.ofMillis(1_200);
-
-  /** A share runs one in so many of its cases of {@link Layout#UNREPLICATED}. */
-  private static final int SAMPLE = 5;
 
   @TempDir private Path folder;
   private EmbeddedCluster cluster;
@@ -259,7 +253,7 @@ class FileDamageTest {
     fill();
     Path sound = Files.move(live, folder.resolve("sound"));
     return DynamicTest.stream(
-        share(cases(sound.resolve("node0")))
+        cases(sound.resolve("node0")).stream()
             .filter(each -> each.toString().matches(System.getProperty("damage.case", ".*"))),
         Case::toString,
         each -> {
@@ -281,12 +275,6 @@ class FileDamageTest {
             }
           }
         });
-  }
-
-  private Stream<Case> share(List<Case> all) {
-    Share share = Share.parse(Share.CHOSEN);
-    boolean isSampled = layout == Layout.UNREPLICATED && share.count() > 1;
-    return share.of(all).stream().filter(each -> !isSampled || all.indexOf(each) % SAMPLE == 0);
   }
 
   /**

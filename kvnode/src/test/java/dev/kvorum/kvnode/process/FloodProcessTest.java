@@ -10,7 +10,6 @@ import dev.kvorum.kvnode.flood.Flood;
 import dev.kvorum.kvnode.flood.FloodKind;
 import dev.kvorum.kvnode.flood.FloodUser;
 import dev.kvorum.kvnode.flood.QuietLoad;
-import dev.kvorum.kvnode.sim.Share;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * cases whose heap and name match.
  */
 @Tag("process")
+@Tag("slow")
 @Timeout(3600)
 class FloodProcessTest {
 
@@ -104,10 +104,6 @@ class FloodProcessTest {
       return ofKeys.filter(flood -> List.of(kinds).contains(flood.kind())).isPresent();
     }
 
-    boolean isLargest() {
-      return ofKeys.filter(flood -> flood.size() == Flood.Size.LARGEST).isPresent();
-    }
-
     boolean mayEndWith(String end) {
       return end.matches("2..|404|50[34]|unread|broken") || (ofKeys.isEmpty() && end.equals("409"));
     }
@@ -118,16 +114,8 @@ class FloodProcessTest {
     }
   }
 
-  /** Each share has cases of all kinds. It leaves the small ones to the smallest pod. */
   private static List<Trial> cases(int heap) {
-    Share share = Share.parse(Share.CHOSEN);
-    List<Trial> all = allCases();
-    return IntStream.range(0, all.size())
-        .filter(index -> share.numbers().contains(1 + (index + heap) % share.count()))
-        .mapToObj(all::get)
-        .filter(each -> share.count() == 1 || heap == SMALLEST_HEAP || each.isLargest())
-        .filter(each -> CHOSEN.matcher(heap + " " + each).find())
-        .toList();
+    return allCases().stream().filter(each -> CHOSEN.matcher(heap + " " + each).find()).toList();
   }
 
   private static List<Trial> allCases() {

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Increments, restores to a time and watches of all changes, with real nodes. */
 @Tag("process")
+@Tag("slow")
 @Timeout(1800)
 class IncrementProcessTest {
   private static final int ACCOUNTS = 40;

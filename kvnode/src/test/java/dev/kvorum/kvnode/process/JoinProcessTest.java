@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes join a running cluster and are removed from it, while clients write. */
 @Tag("process")
+@Tag("slow")
 @Timeout(1800)
 class JoinProcessTest {
 
@@ -50,7 +51,6 @@ class JoinProcessTest {
   }
 
   @Test
-  @Tag("slow")
   void aWipedNodeComesBackAsANewOneByItself() throws Exception {
     try (var cluster = new ProcessCluster(folder, 3, "memory", FLAGS)) {
       cluster.awaitReady();
@@ -69,7 +69,6 @@ class JoinProcessTest {
   }
 
   @Test
-  @Tag("slow")
   void aNodeThatIsRemovedEndsAndComesBackAsANewOneWhenItIsStartedToJoin() throws Exception {
     try (var cluster = new ProcessCluster(folder, 3, "memory", FLAGS)) {
       cluster.awaitReady();
@@ -85,7 +84,6 @@ class JoinProcessTest {
   }
 
   @Test
-  @Tag("slow")
   void aNodeThatWasRemovedWhileItWasDownMakesRoomForANewOneInTheSameProcess() throws Exception {
     try (var cluster = new ProcessCluster(folder, 3, "rocksdb", FLAGS)) {
       cluster.awaitReady();
@@ -103,7 +101,6 @@ class JoinProcessTest {
   }
 
   @Test
-  @Tag("slow")
   void allAddressesMayChangeAtOnceAgainAndAgain() throws Exception {
     try (var cluster = new ProcessCluster(folder, 3, "memory", FLAGS)) {
       cluster.awaitReady();

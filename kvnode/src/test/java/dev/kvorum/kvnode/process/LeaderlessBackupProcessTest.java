@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes back up leaderless keyspaces. */
 @Tag("process")
+@Tag("slow")
 @Timeout(1800)
 class LeaderlessBackupProcessTest {
 

@@ -24,7 +24,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leaderless keyspace on real nodes, of which a majority is killed. */
-@Tag("gate")
 @Tag("slow")
 @Tag("process")
 @Timeout(1800)

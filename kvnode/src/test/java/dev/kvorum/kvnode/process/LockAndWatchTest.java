@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dprocess.faults=} says how often.
  */
 @Tag("process")
+@Tag("slow")
 @Timeout(1800)
 class LockAndWatchTest {
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * first start.
  */
 @Tag("process")
+@Tag("slow")
 @Timeout(1800)
 class PowerLossProcessTest {
 
@@ -62,7 +63,6 @@ class PowerLossProcessTest {
     run(1, EngineKind.ROCKSDB, 1);
   }
 
-  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void threeNodesKeepWhatTheyAcknowledged(EngineKind engine) throws Exception {
@@ -70,7 +70,6 @@ class PowerLossProcessTest {
   }
 
   /** With a disk that loses synced data, the checker must find a violation. */
-  @Tag("slow")
   @Test
   void lyingDisksAreCaught() throws Exception {
     try (var cluster = cluster(1, EngineKind.ROCKSDB, Syncs.LYING)) {

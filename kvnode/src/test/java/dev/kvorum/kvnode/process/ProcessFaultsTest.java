@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("process")
 @Tag("slow")
-@Tag("gate")
 class ProcessFaultsTest {
 
   private static final int CLIENTS = 8;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Splits and merges the shards of real nodes over HTTP while a client writes. */
 @Tag("process")
+@Tag("slow")
 @Timeout(1800)
 class ReshardProcessTest {
 
@@ -39,7 +40,6 @@ class ReshardProcessTest {
     }
   }
 
-  @Tag("slow")
   @Test
   void asManyShardsAsThereMayBeAndBack() throws Exception {
     try (var cluster = new ProcessCluster(folder, 3, "rocksdb", List.of())) {
@@ -56,7 +56,6 @@ class ReshardProcessTest {
     readAll(cluster, "first");
   }
 
-  @Tag("slow")
   @Test
   void aDrainedNodeIsEmptyAndLeavesWithNothingLost() throws Exception {
     try (var cluster = new ProcessCluster(folder, 4, "rocksdb", List.of())) {

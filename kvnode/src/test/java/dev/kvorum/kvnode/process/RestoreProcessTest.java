@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kv backup restore --all} into a new cluster of real nodes. */
 @Tag("process")
+@Tag("slow")
 @Timeout(1800)
 class RestoreProcessTest {
 

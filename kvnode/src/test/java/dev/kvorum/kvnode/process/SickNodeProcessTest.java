@@ -27,7 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Real nodes whose disks hang or crawl, whose links break, and that get no processor. */
 @Tag("process")
 @Tag("slow")
-@Tag("gate")
 @Timeout(900)
 class SickNodeProcessTest {
   private static final int KEYS = 20;

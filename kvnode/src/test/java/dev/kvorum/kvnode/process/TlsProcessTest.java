@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A running cluster of real nodes is closed step by step. */
 @Tag("process")
+@Tag("slow")
 @Timeout(1800)
 public class TlsProcessTest {
 

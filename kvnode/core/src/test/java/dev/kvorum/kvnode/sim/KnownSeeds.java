@@ -14,9 +14,9 @@ public final class KnownSeeds {
 
   private KnownSeeds() {}
 
-  /** Runs the {@link Share} in the argument. Exits with 1 if a seed fails. */
+  /** Runs as many seeds of each kind as the argument says. Exits with 1 if a seed fails. */
   public static void main(String[] args) {
-    List<Long> seeds = Share.parse(args[0]).of(LongStream.rangeClosed(1, COUNT).boxed().toList());
+    List<Long> seeds = LongStream.rangeClosed(1, Long.parseLong(args[0])).boxed().toList();
     int exitCode = 0;
     for (Scenario.Kind kind : Scenario.Kind.values()) {
       try {

@@ -167,7 +167,7 @@ final class SeedRunner {
   }
 
   private static String words(Scenario scenario, Throwable failure) {
-    return "seed %d: %s%n  replay with a trace: mvn -pl kvnode/core -am test -Dtest=SimulationTest#keepsItsPromisesUnderFaults -Dsurefire.failIfNoSpecifiedTests=false -Dsim.kind=%s -Dsim.seed=%d -Dsim.seconds=%d"
+    return "seed %d: %s%n  replay with a trace: mvn -pl kvnode/core -am test -Dtest=SimulationTest#keepsItsPromisesUnderFaults -Dsim.kind=%s -Dsim.seed=%d -Dsim.seconds=%d"
         .formatted(
             scenario.streams().seed(),
             reason(failure),

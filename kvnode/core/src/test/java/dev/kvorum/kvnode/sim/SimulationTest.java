@@ -20,14 +20,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Whole clusters under faults, checked by invariants and for linearizability.
  *
  * <p>{@code -Dsim.seed=7} runs one seed and writes a trace, {@code -Dsim.seeds=1000} runs more,
  * from {@code -Dsim.from=5000} on, and {@code -Dsim.seconds=30} sets the simulated time of each.
- * {@code docs/internals/testing.md} has the details.
+ * {@code docs/internals/simulation.md} has the details.
  */
 class SimulationTest {
 
@@ -38,9 +38,8 @@ class SimulationTest {
   private static final long FROM =
       Long.getLong("sim.from", RandomGenerator.getDefault().nextLong(1L << 20, 1L << 40));
 
-  /** Its seeds follow those of the gate, which runs this test too. */
+  /** Its seeds follow the {@link KnownSeeds}. */
   @Test
-  @Tag("short")
   void keepsItsPromisesUnderFaults() {
     Long seed = Long.getLong("sim.seed");
     int seconds = Integer.getInteger("sim.seconds", 10);
@@ -77,13 +76,17 @@ class SimulationTest {
     runs(Scenario.Kind.RECOVERED, List.of(9_500_215L), 10);
   }
 
-  /** In a JVM with both compilers, which pays off for so much work. */
+  /**
+   * {@code -Dsim.seeds=} runs only the first ones. They run in a JVM with both compilers, which
+   * pays off for so much work.
+   */
   @Test
   @Tag("gate")
   @Tag("simulation")
   void keepsItsPromisesForKnownSeeds() throws Exception {
+    String count = Integer.getInteger("sim.seeds", KnownSeeds.COUNT).toString();
     Process seeds =
-        JavaProcess.of(List.of("-Xmx2g"), KnownSeeds.class.getName(), List.of(Share.CHOSEN))
+        JavaProcess.of(List.of("-Xmx2g"), KnownSeeds.class.getName(), List.of(count))
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     String said = new String(seeds.getInputStream().readAllBytes(), UTF_8);
@@ -92,7 +95,7 @@ class SimulationTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("kinds")
   @Tag("slow")
   void keepsItsPromisesForManyNewSeeds(Scenario.Kind kind) {
     runs(kind, seeds(FROM, 1_000), SECONDS);

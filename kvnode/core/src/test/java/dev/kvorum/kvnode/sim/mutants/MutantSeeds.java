@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 
 /**
  * The file {@code src/test/resources/sim/mutants.txt}: for each mutant a line with its name and a
- * seed that finds it. It is only a cache, which {@code .ci/full mutants} renews.
+ * seed that finds it. It is only a cache, which {@link MutantTest} renews.
  */
 final class MutantSeeds {
 

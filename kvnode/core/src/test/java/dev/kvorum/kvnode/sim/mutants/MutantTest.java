@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.sim.mutants;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.sim.KnownSeeds;
-import dev.kvorum.kvnode.sim.Share;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,12 +28,10 @@ class MutantTest {
 
   /** If a mutant's known seed no longer finds it, this tries the seeds from 1 on. */
   @Test
-  @Tag("gate")
-  @Tag("simulation")
+  @Tag("slow")
   void everyMutantIsCaughtByItsKnownSeedOrAnEarlyOne() {
     System.out.println(HEAD);
-    List<Mutant> escaped =
-        escaped(Share.parse(Share.CHOSEN).of(List.of(Mutant.values())), MutantSeeds.read());
+    List<Mutant> escaped = escaped(List.of(Mutant.values()), MutantSeeds.read());
     if (!escaped.isEmpty()) {
       System.out.println("their known seeds don't find them; others: " + hunting(escaped));
     }
@@ -76,8 +73,7 @@ class MutantTest {
 
   /** The command that finds new seeds for mutants. */
   static String hunting(List<Mutant> mutants) {
-    return "mvn -pl kvnode/core -am test -Pslow -Dtest=MutantTest"
-        + " -Dsurefire.failIfNoSpecifiedTests=false -Dsim.mutant="
+    return "mvn -pl kvnode/core -am test -Pslow -Dtest=MutantTest -Dsim.mutant="
         + mutants.stream().map(Mutant::name).collect(Collectors.joining(","));
   }
 

@@ -1,0 +1,163 @@
+# Runs the parts of .ci/run and .ci/full. A script that sources this file defines the functions "parts" and "usage", and a function
+# part_NAME for each part that does more than run Java tests. A part such as e2e-scale may also share the function part_e2e.
+
+root=$PWD
+script=.ci/${0##*/}
+. .ci/parts/tools.sh
+. .ci/parts/java-tests.sh
+
+fail() { echo "$script: $*" >&2; exit 1; }
+
+wrong_usage() { echo "$script: $*; see $script --help" >&2; exit 2; }
+
+describe_runner() {
+  cat <<'TEXT'
+  --list         prints the names of the parts, and runs nothing
+  --allow-skips  leaves out the parts that this machine can't run. Without it, the run says what they need, and fails at once
+
+The parts run in a copy of the checkout, with its uncommitted changes, so you can go on editing. A part that fails doesn't stop the
+others. The logs and reports go to a folder in target. The exit code is 0 if all parts that ran have passed.
+TEXT
+}
+
+part_names() { parts | awk '{ print $1 }'; }
+
+run_parts() { # run_parts FOLDER-OF-LOGS ARGUMENT...
+  local part
+  logs=$root/$1
+  shift
+  read_arguments "$@"
+  use_jdk_25
+  leave_out_impossible_parts
+  prepare_folders
+  trap finish EXIT
+  trap 'exit 130' INT TERM HUP
+  for part in $planned; do run_part "$part"; done
+  [ -z "$failed" ]
+}
+
+read_arguments() {
+  local word
+  planned='' allow_skips=''
+  for word in "$@"; do
+    case $word in
+      -h | --help) usage; exit 0 ;;
+      --list) part_names; exit 0 ;;
+      --allow-skips) allow_skips=yes ;;
+      *) grep -qxF -- "$word" <<<"$(part_names)" || wrong_usage "there is no part '$word'"; planned+=$word$'\n' ;;
+    esac
+  done
+  # The order is always that of the list, because verify and try-it have to come before the parts that build.
+  planned=$(part_names | grep -xF -- "${planned:-$(part_names)}")
+}
+
+leave_out_impossible_parts() {
+  local part need possible=''
+  results=''
+  for part in $planned; do
+    need=$(missing_for "$part")
+    if [ -z "$need" ]; then possible+="$part "; else results+="LEFT OUT: $part needs $need"$'\n'; fi
+  done
+  [ -z "$results" ] || [ -n "$allow_skips" ] || fail "this machine can't run all parts; --allow-skips leaves these out:"$'\n'"${results//LEFT OUT:/ }"
+  planned=$possible
+}
+
+prepare_folders() {
+  git rev-parse --quiet --verify HEAD >/dev/null || fail 'a git checkout is needed'
+  mkdir -p "$root/target"
+  if command -v flock >/dev/null; then
+    exec 9>"$logs.lock"
+    flock --nonblock 9 || fail "another run uses ${logs#"$root"/}"
+  fi
+  rm -rf "$logs"
+  mkdir "$logs"
+  scratch=$(mktemp -d)
+  failed='' running=''
+  # A private index notes the checkout as it is now, so all copies of this run are equal.
+  GIT_INDEX_FILE=$scratch/index git read-tree HEAD
+  GIT_INDEX_FILE=$scratch/index git add --all
+}
+
+# Changes to the copy of the checkout with this name, and makes the copy if this run has not used it yet.
+enter_copy() {
+  local copy=$scratch/copies/$1
+  if [ ! -d "$copy" ]; then
+    GIT_INDEX_FILE=$scratch/index git -C "$root" checkout-index --all --prefix="$copy/"
+    echo "gitdir: $(git -C "$root" rev-parse --absolute-git-dir)" >"$copy/.git" # tests read earlier releases from the history
+  fi
+  cd "$copy" || exit
+}
+
+# The part gets a process group, so that an interrupted run can end all its processes.
+run_part() {
+  local part=$1 since=$SECONDS result=passed
+  printf '\n== %s (at %d s)\n' "$part" "$SECONDS"
+  set -m
+  (call_part 2>&1 | tee "$logs/$part.log") </dev/null 9>&- &
+  running=$!
+  set +m
+  wait "$running" || { result=FAILED; failed+=" $part"; }
+  end_processes
+  keep_reports "$part"
+  results+=$(printf '%s in %4d s: %s' $result $((SECONDS - since)) "$part")$'\n'
+}
+
+call_part() {
+  local function
+  enter_copy build
+  for function in "part_${part//-/_}" "part_${part%%-*}" java_tests; do
+    if declare -F "$function" >/dev/null; then break; fi
+  done
+  "$function"
+  expect_tests
+}
+
+# The processes may have to clean up first, so they get two minutes.
+end_processes() {
+  local waited=0
+  [ -n "$running" ] || return 0
+  kill -- "-$running" 2>/dev/null || true
+  while kill -0 -- "-$running" 2>/dev/null; do
+    [ $((waited += 1)) -le 120 ] || { kill -9 -- "-$running" 2>/dev/null || true; break; }
+    sleep 1
+  done
+  running=''
+}
+
+# Moves the reports out of the copies, where the next part would take them for its own.
+keep_reports() {
+  local report
+  mkdir "$logs/$1"
+  while read -r report; do
+    mkdir -p "$logs/$1/${report%/*}"
+    mv "$scratch/copies/$report" "$logs/$1/$report"
+  done < <(cd "$scratch/copies" && find . \( -path '*/target/*-reports' -o -path '*/target/console' -o -path '*/target/e2e.log' \) -prune -print)
+}
+
+finish() {
+  local outcome=$?
+  trap '' INT TERM HUP
+  set +e # a failure of the summary must not change the exit code, or keep Kubernetes running
+  end_processes
+  stop_kubernetes
+  summarize "$outcome"
+  exec 9>&- # the next run needn't wait until the copies are deleted
+  rm -rf "$scratch"
+  exit "$outcome"
+}
+
+summarize() {
+  local part
+  printf '\n== the longest test classes, in seconds\n'
+  find "$logs" -name 'TEST-*.xml' -exec sed -nE '/<testsuite /{s/.* name="([^"]*)" time="([^"]*)".*/\2 \1/p;q;}' {} \; | sort -rn | sed -n 1,12p
+  printf '\n== skipped tests, by their reasons\n'
+  .ci/reports "$logs" | awk -F'\t' '$1 == "skipped" { print $4 }' | sort | uniq -c
+  for part in $failed; do
+    printf '\n== how %s failed; %s has the whole output\n' "$part" "${logs#"$root"/}/$part.log"
+    tail -n 30 "$logs/$part.log" | cut -c -300
+    .ci/reports "$logs/$part" | awk '!/^skipped/' | cut -c -600
+  done
+  case $1 in 0) printf '\n== passed' ;; 130) printf '\n== interrupted' ;; *) printf '\n== FAILED' ;; esac
+  printf ' after %d s\n%s' "$SECONDS" "$results"
+  [ -z "$failed" ] || echo "To repeat what failed: $script$failed"
+}

@@ -1,0 +1,71 @@
+# The programs and the Kubernetes that parts need. runner.sh sources this file.
+
+. kvnode/bin/java.sh
+
+# Prints what this machine lacks for a part, or nothing.
+missing_for() {
+  case $1 in
+    verify | unit) has promtool || has apt-get || echo 'promtool, or apt-get to fetch it' ;;
+    lint | other-clients) has go npm && has_python || echo 'Go, Node.js and Python with venv' ;;
+    clients) has go && has_python || echo 'Go, and Python with venv' ;;
+    cluster-clients) has go gcc && has_python || echo 'Go, gcc and Python with venv' ;;
+    java-17) [ -n "$(java_17)" ] || echo 'a Java 17 in /usr/lib/jvm or JAVA_HOME_17_X64' ;;
+    processes | backup-drill | process-backups) has minio || has micromamba || echo 'minio, or micromamba to fetch it' ;;
+    bench) has go || echo 'Go' ;;
+    recipes) has micromamba gcc openssl || echo 'micromamba, gcc and openssl' ;;
+    browser) .ci/browser there || echo 'chromium and chromedriver' ;;
+    k3s) .ci/k3s there || echo 'Docker' ;;
+    crd | live) .ci/kubernetes there || .ci/k3s there || echo "Docker, or a Kubernetes as '.ci/kubernetes --help' describes" ;;
+    on-kubernetes | e2e-*) .ci/kubernetes there || echo "a Kubernetes as '.ci/kubernetes --help' describes" ;;
+  esac
+}
+
+has() { hash "$@" 2>/dev/null; }
+
+has_python() { python3 -c 'import ensurepip' 2>/dev/null; }
+
+# A newer JDK won't do, because the formatter and the linters use the classes of this compiler.
+use_jdk_25() {
+  local java
+  find_java javac 25 || fail 'a JDK 25 is needed: set JAVA_HOME, or put its java on the PATH'
+  export JAVA_HOME=$java
+}
+
+java_17() { grep -ls '^JAVA_VERSION="17' "${JAVA_HOME_17_X64:-/nowhere}/release" /usr/lib/jvm/*/release | sed -n '1s|release$|bin/java|p' || true; }
+
+# Runs a step unless an earlier part of this run has.
+once() { [ -e "$scratch/$1.done" ] || { "$1"; touch "$scratch/$1.done"; }; }
+
+use_minio() { PATH=$PATH:$(.ci/s3); }
+
+# The tests of the chart call promtool and helm.
+use_chart_tools() {
+  PATH=$PATH:$(.ci/promtool)
+  "$root/.ci/kubernetes" there || return 0
+  once install_kubernetes_programs
+  PATH=$(use_kubernetes_programs && echo "$PATH") # without KUBECONFIG, so that no unit test reaches a Kubernetes
+}
+
+# These functions call the script of the checkout and not that of a copy, because it looks for kcluster beside itself.
+install_kubernetes_programs() { "$root/.ci/kubernetes" programs; }
+
+use_kubernetes_programs() {
+  local exports
+  once install_kubernetes_programs
+  exports=$("$root/.ci/kubernetes" env)
+  eval "$exports"
+}
+
+# All parts of a run share one Kubernetes.
+use_kubernetes() { use_kubernetes_programs; once start_kubernetes; }
+
+start_kubernetes() {
+  kubectl get --raw /readyz --request-timeout=20s >/dev/null 2>&1 || touch "$scratch/started-kubernetes"
+  .ci/kubernetes up
+}
+
+has_started_kubernetes() { [ -e "$scratch/started-kubernetes" ]; }
+
+stop_kubernetes() { ! has_started_kubernetes || "$root/.ci/kubernetes" down; }
+
+load_images() { build_jars; .ci/kubernetes images; }

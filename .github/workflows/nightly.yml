@@ -1,0 +1,49 @@
+# Each part of .ci/full on a machine of its own. This file was checked with actionlint, but has not run on GitHub.
+name: Nightly
+
+on:
+  schedule:
+    - cron: '17 1 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}
+
+jobs:
+  list:
+    runs-on: ubuntu-24.04
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v5
+      - id: list
+        shell: bash # with pipefail
+        # These two parts break one of several machines, and a runner's Kubernetes has only one.
+        run: .ci/full --list | grep -vxE 'e2e-(machines|zones)' | jq -Rnr '"parts=\([inputs])"' >>"$GITHUB_OUTPUT"
+
+  full:
+    needs: list
+    name: ${{ matrix.part }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.list.outputs.parts) }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the upgrade tests build the last release
+      - uses: ./.github/actions/tools
+        with:
+          kubernetes: ${{ startsWith(matrix.part, 'e2e-') }}
+      - run: .ci/full ${{ matrix.part }}
+      - name: Keep the logs and reports of a failure
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.part }}
+          path: target/full

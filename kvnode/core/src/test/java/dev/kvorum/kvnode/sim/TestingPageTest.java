@@ -21,10 +21,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The tests and mutants that docs/internals/testing.md and docs/internals/safety.md name exist. */
+/** The tests and mutants that the pages on testing and docs/internals/safety.md name exist. */
 class TestingPageTest {
 
   private static final Path DOCS = Checkout.file("docs/internals");
+  private static final List<String> TESTING_PAGES =
+      List.of("testing.md", "writing-tests.md", "simulation.md", "claims.md");
   private static final Pattern TEST_FILE =
       Pattern.compile(".*/src/test/java/dev/kvorum/\\w+/(.*Test)\\.java");
   private static final Pattern NAME = Pattern.compile("`([^`]+)`");
@@ -40,7 +42,10 @@ class TestingPageTest {
 
   @BeforeAll
   static void read() throws IOException {
-    testing = Files.readAllLines(DOCS.resolve("testing.md"));
+    testing = new ArrayList<>();
+    for (String page : TESTING_PAGES) {
+      testing.addAll(Files.readAllLines(DOCS.resolve(page)));
+    }
     safety = Files.readAllLines(DOCS.resolve("safety.md"));
     for (Path file : Checkout.sources()) {
       var test = TEST_FILE.matcher(file.toString());

@@ -1,5 +1,5 @@
 /**
  * The simulation of whole clusters. A seed gives a {@link Scenario}, and {@link Simulation} runs it
- * on one thread. {@code docs/internals/testing.md} describes it.
+ * on one thread. {@code docs/internals/simulation.md} describes it.
  */
 package dev.kvorum.kvnode.sim;

@@ -6,6 +6,7 @@ import dev.kvorum.client.http.ScriptedServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -38,7 +39,8 @@ class RateLimitedVerbsTest {
     script.add(lines("{\"status\":201,\"etag\":\"\\\"7\\\"\"}\n{\"lines\":1,\"failed\":0}\n"));
     Path file = Files.writeString(folder.resolve("rows.csv"), "key,value\na,1\n");
     try (var server = new ScriptedServer(script.toArray(String[]::new))) {
-      Typed typed = Typed.with("KVORUM_ENDPOINTS", server.url());
+      Typed typed =
+          Typed.with("KVORUM_ENDPOINTS", server.url()).importRateLimitPause(Duration.ofMillis(1));
       assertEquals(0, typed.run("import", file.toString(), "--json"), typed.err());
       assertEquals("{\"written\":1,\"rejected\":0}\n", typed.out());
     }

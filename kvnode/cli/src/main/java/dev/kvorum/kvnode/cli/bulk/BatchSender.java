@@ -4,7 +4,6 @@ import dev.kvorum.client.call.Writer;
 import dev.kvorum.client.http.WriteOutcome;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.RateLimitRetry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -121,7 +120,7 @@ final class BatchSender implements Runnable {
     state.waitsFor(this, obstacle.reason());
     // A limit passes, however long it takes. But shards forget a writer whose lines are in doubt.
     if (obstacle.equals(LineAnswer.RATE_LIMITED) && !open.isAnyInDoubt()) {
-      state.pause(RateLimitRetry.PAUSE);
+      state.pauseForRateLimit();
       return stillOpen;
     }
     List<WriteOutcome> outcomes = answers.stream().map(LineAnswer::outcome).toList();

@@ -16,6 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 final class ImportState {
 
   private final ImportCheckpoint checkpoint;
+  private final Duration rateLimitPause;
   private final AtomicLong written = new AtomicLong();
   private final Map<Object, String> waitsFor = new ConcurrentHashMap<>();
   private final CountDownLatch stopped = new CountDownLatch(1);
@@ -24,8 +25,10 @@ final class ImportState {
 
   /**
    * @param firstLine that is to be written
+   * @param rateLimitPause how long a sender waits after a node has answered 429
    */
-  ImportState(long firstLine) {
+  ImportState(long firstLine, Duration rateLimitPause) {
+    this.rateLimitPause = rateLimitPause;
     checkpoint = new ImportCheckpoint(firstLine);
   }
 
@@ -94,6 +97,10 @@ final class ImportState {
 
   boolean isStopped() {
     return stopped.getCount() == 0;
+  }
+
+  void pauseForRateLimit() {
+    pause(rateLimitPause);
   }
 
   /** Returns early where the import ends. */

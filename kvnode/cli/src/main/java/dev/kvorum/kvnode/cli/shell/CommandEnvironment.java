@@ -10,6 +10,7 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
@@ -19,13 +20,16 @@ import java.util.Optional;
  *
  * @param ownsProcess whether the command is all that this process runs, so that it may take over
  *     its signals and children
+ * @param importRateLimitPause how long {@code kv import} waits after a node has answered 429; tests
+ *     shorten it
  */
 public record CommandEnvironment(
     InputStream in,
     PrintStream out,
     PrintStream err,
     Map<String, String> environment,
-    boolean ownsProcess) {
+    boolean ownsProcess,
+    Duration importRateLimitPause) {
 
   /** The launcher sets it, which costs nothing; asking the JDK loads a line editor. */
   private static final String OUT_IS_SCREEN = "KV_OUT_IS_SCREEN";
@@ -36,7 +40,7 @@ public record CommandEnvironment(
   /** For a command that runs inside another program. */
   public CommandEnvironment(
       InputStream in, PrintStream out, PrintStream err, Map<String, String> environment) {
-    this(in, out, err, environment, false);
+    this(in, out, err, environment, false, RateLimitRetry.PAUSE);
   }
 
   /** The environment of this process. */
@@ -48,7 +52,8 @@ public record CommandEnvironment(
         new CheckedPrintStream(out),
         new PrintStream(err, true, StandardCharsets.UTF_8),
         System.getenv(),
-        true);
+        true,
+        RateLimitRetry.PAUSE);
   }
 
   /** Why output was lost; empty where all was written, or where its reader has closed it. */

@@ -86,6 +86,7 @@ class ChaosMainTest {
   }
 
   @Test
+  @Tag("gate")
   void aLeaderlessKeyspaceIsCheckedWithoutCreatedOrReplacedOutcomes() throws IOException {
     try (var store = new FakeStore(FakeStore.Fault.NONE, true)) {
       assertEquals(0, run(store, "--keyspace=carts"), this::out);
@@ -139,6 +140,7 @@ class ChaosMainTest {
 
   @ParameterizedTest
   @EnumSource(names = {"TEARS_BATCHES", "SKIPS_CHECKS", "DENIES_COMMITS", "READS_STALE"})
+  @Tag("gate")
   void brokenTransactionsEndInExitOneWithTheirCalls(FakeStore.Fault fault) throws IOException {
     try (var store = new FakeStore(fault, true)) {
       assertEquals(1, run(store, "--workload=transactions", "--clients=4"), this::out);
@@ -154,6 +156,7 @@ class ChaosMainTest {
   }
 
   @Test
+  @Tag("gate")
   void readsAndPlainPutsProveNothingAboutTransactions() throws IOException {
     try (var store = new FakeStore(FakeStore.Fault.STAYS_LOCKED, true)) {
       assertEquals(3, run(store, "--workload=transactions"), this::out);

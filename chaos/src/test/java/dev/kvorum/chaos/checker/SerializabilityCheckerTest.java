@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -124,6 +125,7 @@ class SerializabilityCheckerTest {
 
   @Test
   @Timeout(30)
+  @Tag("slow")
   void judgesAHundredThousandCallsAndBlamesFew() {
     List<TransactionCall> calls = RandomTransactions.sound(new Random(1), 100_000, 48);
     assertEquals(Optional.empty(), SerializabilityChecker.check(calls));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.chaos.checker.SimulatedStore.Bug;
 import dev.kvorum.chaos.checker.SimulatedStore.Load;
 import dev.kvorum.chaos.history.History;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -28,7 +29,18 @@ class SimulatedStoreTest {
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   void findsEachBugAndMakesItsHistorySmall(Bug bug) {
-    for (long seed = 0; seed < 8; seed++) {
+    find(bug, 2);
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  @Tag("slow")
+  void findsEachBugForMoreSeeds(Bug bug) {
+    find(bug, 8);
+  }
+
+  private static void find(Bug bug, int seeds) {
+    for (long seed = 0; seed < seeds; seed++) {
       String claim = bug + ", seed " + seed;
       History history = SimulatedStore.run(seed, new Load(3, 1, 1_000, 10), bug);
       var violated =

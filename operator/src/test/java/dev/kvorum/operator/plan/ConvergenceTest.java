@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -25,15 +26,23 @@ class ConvergenceTest {
   /** Longer than any process in the simulation takes. */
   private static final int IDLE_ENOUGH = 20;
 
-  static LongStream seeds() {
+  static LongStream fewSeeds() {
+    return seeds(50);
+  }
+
+  static LongStream manySeeds() {
+    return seeds(300);
+  }
+
+  private static LongStream seeds(long defaultCount) {
     String seed = System.getProperty("sim.seed");
     return seed == null
-        ? LongStream.range(0, Long.getLong("sim.count", 300))
+        ? LongStream.range(0, Long.getLong("sim.count", defaultCount))
         : LongStream.of(Long.parseLong(seed));
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
+  @MethodSource("fewSeeds")
   void theClusterConvergesToItsSpecWithoutViolatingInvariants(long seed) {
     OperatorSimulation operatorSimulation =
         new OperatorSimulation(seed, OperatorSimulation.desired(3, 4, "a"));
@@ -70,7 +79,7 @@ class ConvergenceTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seeds")
+  @MethodSource("fewSeeds")
   void clusterWhoseRecordIsLostIsNotFormedAgainBesideOneDiskWithItsData(long seed) {
     OperatorSimulation operatorSimulation =
         new OperatorSimulation(seed, OperatorSimulation.desired(3 + (int) (seed % 3), 4, "a"));
@@ -93,6 +102,14 @@ class ConvergenceTest {
         1, operatorSimulation.bootstraps, () -> String.join("\n", operatorSimulation.story));
     Step last = Planner.next(operatorSimulation.desiredState, operatorSimulation.observe());
     assertEquals(Reason.RECORD_LOST, assertInstanceOf(Step.Refuse.class, last).reason());
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("manySeeds")
+  @Tag("slow")
+  void clustersConvergeAndAreFormedOnceForManySeeds(long seed) {
+    theClusterConvergesToItsSpecWithoutViolatingInvariants(seed);
+    clusterWhoseRecordIsLostIsNotFormedAgainBesideOneDiskWithItsData(seed);
   }
 
   private static String last(OperatorSimulation operatorSimulation) {

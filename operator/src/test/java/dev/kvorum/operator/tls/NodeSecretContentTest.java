@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,8 +35,22 @@ class NodeSecretContentTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"RSA_PKCS8", "RSA_PSS_PKCS1"})
   void keysOfCertManagerAreRead(KeyFormat format) throws Exception {
+    assertIsRead(format);
+  }
+
+  /** OpenSSL can take seconds to generate an RSA key. */
+  @ParameterizedTest
+  @EnumSource(names = {"RSA_PKCS8", "RSA_PSS_PKCS1"})
+  @Tag("slow")
+  void rarerFormatsOfRsaKeysAreRead(KeyFormat format) throws Exception {
+    assertIsRead(format);
+  }
+
+  private void assertIsRead(KeyFormat format) throws Exception {
     var read = NodeSecretContent.of(ca.issue(TLS_NAME, format, 30), TLS_NAME, Instant.now());
     assertEquals(29, Duration.between(Instant.now(), read.expiry().certificate()).toDays());
     assertEquals(364, Duration.between(Instant.now(), read.expiry().ca()).toDays());

@@ -180,6 +180,7 @@ class ForeignAnswersTest {
 
   @ParameterizedTest
   @EnumSource(names = {"MOVED_308", "LOGIN_PAGE"})
+  @Tag("gate")
   void aForeignAnswerRenewsNoLock(Foreign foreign) throws IOException {
     var command = new ScriptedCommand(folder);
     assertEquals(

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -49,7 +50,17 @@ class LargeAppendTest {
    */
   @Test
   void ofPiecesThatWereNotForcedAPowerCutLeavesAnyPrefixAndNoDamage() throws IOException {
-    for (int seed = 0; seed < 300; seed++) {
+    cutPower(2 * WRITES_MAX);
+  }
+
+  @Test
+  @Tag("slow")
+  void ofPiecesThatWereNotForcedManyPowerCutsLeaveAnyPrefixAndNoDamage() throws IOException {
+    cutPower(300);
+  }
+
+  private static void cutPower(int seeds) throws IOException {
+    for (int seed = 0; seed < seeds; seed++) {
       var disk = new SimDisk(seed);
       boolean acknowledged = append(disk, seed % WRITES_MAX);
       disk.crash();

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NodeIdentityStoreTest {
@@ -113,6 +114,7 @@ class NodeIdentityStoreTest {
   }
 
   @Test
+  @Tag("gate")
   void noFlippedBitAndNoCutOfTheIdentityPasses() throws IOException {
     enter(MACHINE).recordCluster("a");
     SimDisk sound = disk.copy(1);

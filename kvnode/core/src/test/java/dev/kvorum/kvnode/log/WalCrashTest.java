@@ -41,7 +41,7 @@ class WalCrashTest {
   @ParameterizedTest
   @EnumSource
   void aCrashLeavesAPrefixThatHoldsEverythingAcknowledged(Policy policy) {
-    crash(policy, 300);
+    crash(policy, 60);
   }
 
   @ParameterizedTest

@@ -40,6 +40,7 @@ class WalFuzzTest {
   }
 
   @Test
+  @Tag("gate")
   void everyFlippedBitOfEveryFileIsRefusedOrWithoutEffectUpToTheMark() throws IOException {
     RandomLog life = smallLog();
     assertEquals(EnumSet.allOf(RecordType.class), life.kinds());

@@ -26,6 +26,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -113,6 +114,7 @@ class EngineGrowthTest {
   }
 
   @Test
+  @Tag("slow")
   void cachesAndBuffersShowInTheirShareAndGiveBackWhatOthersNeed() {
     HeapAccount account = heap.account(HeapShare.ENGINE_BUFFERS);
     for (int replica = 2; replica < 26; replica++) {

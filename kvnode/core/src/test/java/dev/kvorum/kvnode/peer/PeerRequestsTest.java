@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -248,6 +249,7 @@ class PeerRequestsTest extends OverBothChannels {
   }
 
   @Test
+  @Tag("gate")
   void anAcceptedButUnansweredRequestIsReportedLostOnGracefulShutdown() throws Exception {
     Queue<Reply> replies = new ConcurrentLinkedQueue<>();
     try (var one = TestPeer.start(1)) {
@@ -301,6 +303,7 @@ class PeerRequestsTest extends OverBothChannels {
   }
 
   @Test
+  @Tag("gate")
   void everyRequestIsAnsweredExactlyOnceUnderRandomKills() {
     var random = new SplittableRandom(15);
     Set<Class<?>> kinds = ConcurrentHashMap.newKeySet();

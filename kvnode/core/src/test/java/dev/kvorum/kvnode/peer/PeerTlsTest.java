@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -142,6 +143,7 @@ class PeerTlsTest {
   }
 
   @Test
+  @Tag("gate")
   void aRenewalLosesNoReplyAndKeepsTheOrderOfMessages() throws Exception {
     var held = new LinkedBlockingQueue<Reply>();
     RequestHandler holding = (_, payload, reply) -> held.add(reply);

@@ -43,6 +43,7 @@ class EnginePowerLossTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"MEMORY", "CACHED"})
+  @Tag("gate")
   void powerCutsLeaveTheStateOfAnIndexNotBelowTheDurableOne(EngineUnderTest engine)
       throws Exception {
     cut(engine, 1);
@@ -63,6 +64,7 @@ class EnginePowerLossTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"MEMORY", "CACHED"})
+  @Tag("gate")
   void aLyingDiskIsCaught(EngineUnderTest engine) throws Exception {
     WatchedFolder watched = watch(Syncs.LYING);
     long durable = run(watched, engine, 0, 3);

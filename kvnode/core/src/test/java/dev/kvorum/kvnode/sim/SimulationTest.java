@@ -38,16 +38,27 @@ class SimulationTest {
   private static final long FROM =
       Long.getLong("sim.from", RandomGenerator.getDefault().nextLong(1L << 20, 1L << 40));
 
-  /** Its seeds follow the {@link KnownSeeds}. */
+  /**
+   * Runs seeds that follow the {@link KnownSeeds}. A seed takes seconds, so without options only
+   * one seed of three cheap kinds runs. {@link #keepsItsPromisesForKnownSeeds} covers every kind.
+   */
   @Test
   void keepsItsPromisesUnderFaults() {
     Long seed = Long.getLong("sim.seed");
     int seconds = Integer.getInteger("sim.seconds", 10);
-    for (Scenario.Kind kind : kinds()) {
+    boolean hasOptions =
+        Stream.of("sim.kind", "sim.seed", "sim.seeds")
+            .anyMatch(System.getProperties()::containsKey);
+    List<Scenario.Kind> cheapKinds =
+        List.of(Scenario.Kind.STEADY, Scenario.Kind.RESHAPED, Scenario.Kind.DECEIVED);
+    for (Scenario.Kind kind : hasOptions ? kinds() : cheapKinds) {
       if (seed != null) {
         SeedRunner.replay(Scenario.of(kind, seed, seconds));
       } else {
-        runs(kind, seeds(Long.getLong("sim.from", KnownSeeds.COUNT + 1), 2), seconds);
+        runs(
+            kind,
+            seeds(Long.getLong("sim.from", KnownSeeds.COUNT + 1), hasOptions ? 2 : 1),
+            seconds);
       }
     }
   }

@@ -42,6 +42,7 @@ class EngineDamageTest {
 
   @ParameterizedTest
   @EnumSource(names = {"ROCKSDB", "LEVELDB"})
+  @Tag("gate")
   void aDamagedEngineReturnsCorrectDataOrFails(EngineUnderTest kind) throws IOException {
     damage(kind, 30);
   }

@@ -86,19 +86,21 @@ class RightsTableTest {
   @ParameterizedTest
   @MethodSource("roles")
   void everyDocumentedRequestIsAllowedOrRefusedAsTheTableSays(Role role) throws IOException {
-    try (var servers = new ClosedServers(folder, AccessMode.ENFORCED)) {
+    try (var servers = new ClosedServers(folder, AccessMode.ENFORCED);
+        var sender = new Sender(servers)) {
       String bearer = ClosedServers.bearer(add(role, servers));
       for (Call call : documented()) {
-        check(servers, role, bearer, call);
+        check(sender, role, bearer, call);
       }
     }
   }
 
   @Test
   void withoutACredentialOnlyHealthAndMetricsAnswer() throws IOException {
-    try (var servers = new ClosedServers(folder, AccessMode.ENFORCED)) {
+    try (var servers = new ClosedServers(folder, AccessMode.ENFORCED);
+        var sender = new Sender(servers)) {
       for (Call call : documented()) {
-        Response response = send(servers, "", call);
+        Response response = sender.send("", call);
         assertEquals(RightsTable.isPublic(call) ? 200 : 401, response.status(), call::toString);
         if (call.path().startsWith("/admin")) {
           assertEquals(404, servers.ports.admin(call.method() + " " + call.target()).status());
@@ -113,7 +115,8 @@ class RightsTableTest {
   void randomKeysRangesAndCursorsAreJudgedAsTheTableSays() throws IOException {
     var random = new SplittableRandom(23);
     int allowed = 0;
-    try (var servers = new ClosedServers(folder, AccessMode.ENFORCED)) {
+    try (var servers = new ClosedServers(folder, AccessMode.ENFORCED);
+        var sender = new Sender(servers)) {
       for (int user = 0; user < 40; user++) {
         List<String> grants =
             Stream.generate(
@@ -128,7 +131,7 @@ class RightsTableTest {
         var role = new Role("u" + user, "none", grants);
         String bearer = ClosedServers.bearer(add(role, servers));
         for (int i = 0; i < 60; i++) {
-          allowed += check(servers, role, bearer, randomCall(random)) ? 1 : 0;
+          allowed += check(sender, role, bearer, randomCall(random)) ? 1 : 0;
         }
       }
     }
@@ -177,11 +180,12 @@ class RightsTableTest {
   }
 
   /** Returns whether the request is allowed. */
-  private static boolean check(ClosedServers servers, Role role, String bearer, Call call)
+  private static boolean check(Sender sender, Role role, String bearer, Call call)
       throws IOException {
+    ClosedServers servers = sender.servers;
     long keys = servers.ports.store.version;
     ClusterState cluster = servers.ports.cluster.state();
-    Response response = send(servers, bearer, call);
+    Response response = sender.send(bearer, call);
     String what = role + " " + call + " " + response.text();
     boolean isAllowed = RightsTable.allows(role, call);
     if (!isAllowed) {
@@ -207,18 +211,6 @@ class RightsTableTest {
       assertFalse(List.of(401, 403, 500).contains(response.status()), what);
     }
     return isAllowed;
-  }
-
-  private static Response send(ClosedServers servers, String bearer, Call call) throws IOException {
-    boolean isAdmin = call.path().startsWith("/admin") || RightsTable.isPublic(call);
-    String headers =
-        call.headers().stream().map(header -> "\r\n" + header).collect(Collectors.joining());
-    try (var connection =
-        isAdmin ? servers.connect(servers.adminTlsPort()) : servers.ports.connect()) {
-      return connection.exchange(
-          call.method() + " " + call.target() + " HTTP/1.1" + headers + bearer,
-          call.body().getBytes(StandardCharsets.UTF_8));
-    }
   }
 
   private static Token add(Role role, ClosedServers servers) {
@@ -277,5 +269,39 @@ class RightsTableTest {
     String target = words.getLast().replaceFirst("'?http://[^/]*", "");
     return new Call(
         method.isEmpty() ? body.isEmpty() ? "GET" : "POST" : method, target, headers, body);
+  }
+
+  /** Sends each call to its port. Admin calls share a connection, as a TLS handshake is slow. */
+  private static final class Sender implements AutoCloseable {
+    private final ClosedServers servers;
+    private RawConnection admin;
+
+    Sender(ClosedServers servers) throws IOException {
+      this.servers = servers;
+      admin = servers.connect(servers.adminTlsPort());
+    }
+
+    Response send(String bearer, Call call) throws IOException {
+      String headers =
+          call.headers().stream().map(header -> "\r\n" + header).collect(Collectors.joining());
+      String head = call.method() + " " + call.target() + " HTTP/1.1" + headers + bearer;
+      byte[] body = call.body().getBytes(StandardCharsets.UTF_8);
+      if (!call.path().startsWith("/admin") && !RightsTable.isPublic(call)) {
+        try (var connection = servers.ports.connect()) {
+          return connection.exchange(head, body);
+        }
+      }
+      Response response = admin.exchange(head, body);
+      if (response.closes()) {
+        admin.close();
+        admin = servers.connect(servers.adminTlsPort());
+      }
+      return response;
+    }
+
+    @Override
+    public void close() throws IOException {
+      admin.close();
+    }
   }
 }

@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.cli.Typed;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BenchTest {
@@ -122,6 +123,7 @@ class BenchTest {
   }
 
   @Test
+  @Tag("slow")
   void rateThatIsTooHighIsToldSo() throws IOException {
     try (FakeKvServer store = new FakeKvServer()) {
       JsonNode report =

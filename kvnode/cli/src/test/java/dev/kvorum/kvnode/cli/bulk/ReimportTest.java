@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,6 +84,11 @@ class ReimportTest {
       ofStream(text).wrote(keys).saidOnce("--format scan").saidOnce("line 2. If kv scan");
       ofFile(folder, text).wrote(keys).saidOnce("--format scan");
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void theWarningAboutAScanAlsoComesAfterMegabytesOfATable() throws IOException {
     String large =
         IntStream.range(0, 5)
             .mapToObj(i -> "a/" + i + "\t" + "x".repeat(900_000) + "\n")

@@ -11,12 +11,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LocalCertificatesTest {
 
   @Test
+  @Tag("gate")
   void nodesAcceptTheCertificateAtOnceAndNoKeyOfTheCaStays(@TempDir Path folder) throws Exception {
     var files = new LocalCertificates(folder);
     assertTrue(files.areNeeded());

@@ -20,12 +20,11 @@ import java.util.UUID;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** safety rule 1: bootstrap happens once, whatever happens meanwhile. */
 class ClusterFormationTest {
-
-  private static final int SEEDS = Integer.getInteger("bootstrap.seeds", 1_000);
 
   /** Kept, as a logger without a reference forgets its level. */
   private static final Logger LOG = Logger.getLogger(ClusterFormation.class.getName());
@@ -247,7 +246,17 @@ class ClusterFormationTest {
 
   @Test
   void atMostOneClusterFormsUnderFaultsAndAllNodesJoinIt() throws IOException {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    tellStories(150);
+  }
+
+  @Test
+  @Tag("slow")
+  void atMostOneClusterFormsUnderFaultsForManySeeds() throws IOException {
+    tellStories(1_000);
+  }
+
+  private void tellStories(int seeds) throws IOException {
+    for (int seed = 0; seed < Integer.getInteger("bootstrap.seeds", seeds); seed++) {
       new Story(seed).tell();
     }
   }

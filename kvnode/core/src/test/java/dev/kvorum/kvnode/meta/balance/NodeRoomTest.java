@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The balancer keeps within disks and heaps. Each replica has 100 bytes. */
@@ -101,10 +102,20 @@ class NodeRoomTest {
 
   @Test
   void movesEndWithAnySizesOfDisksAndFillNone() {
+    resizeDisks(10);
+  }
+
+  @Test
+  @Tag("slow")
+  void movesEndWithManySizesOfDisksAndFillNone() {
+    resizeDisks(50);
+  }
+
+  private void resizeDisks(int rounds) {
     join(NEW, "");
     join(NEW + 1, "");
     var random = new SplittableRandom(1);
-    for (int round = 0; round < 50; round++) {
+    for (int round = 0; round < rounds; round++) {
       cluster.state.nodes().forEach(node -> disks.put(node.id(), random.nextLong(50, 1200)));
       List<NodeInfo> before = fullNodes();
       settle();

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -134,6 +135,7 @@ class DedupeTableTest {
   }
 
   @Test
+  @Tag("gate")
   void aFullTableRefusesAndForgetsNothingEarly() {
     fill(DedupeTable.KEYS_MAX);
     assertEquals(

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -26,14 +27,23 @@ import org.junit.jupiter.api.Test;
  */
 class FamilyPropertyTest {
 
-  private static final int SEEDS = 40;
   private static final int STEPS = 500;
   private static final int KEYS = 30;
 
   @Test
   void keysLiveInOneShardVersionsGrowAndRepeatsGetTheFirstAnswerWhereverTheyLand() {
+    compareWithModel(10);
+  }
+
+  @Test
+  @Tag("slow")
+  void shardsMatchTheModelForManySeeds() {
+    compareWithModel(40);
+  }
+
+  private static void compareWithModel(int seeds) {
     var total = new TreeMap<String, Integer>();
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed = 1; seed <= seeds; seed++) {
       var run = new Run(seed);
       try {
         run.run();
@@ -44,7 +54,7 @@ class FamilyPropertyTest {
     }
     for (String what :
         List.of("split", "absorbed", "unfrozen", "moved", "late step", "repeat", "waited")) {
-      assertTrue(total.getOrDefault(what, 0) > SEEDS, what + " is seldom: " + total);
+      assertTrue(total.getOrDefault(what, 0) > seeds, what + " is seldom: " + total);
     }
   }
 

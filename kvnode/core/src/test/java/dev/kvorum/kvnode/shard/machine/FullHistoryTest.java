@@ -31,6 +31,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -114,6 +115,7 @@ class FullHistoryTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
   void abortedTransactionsUseNoHistoryFromTheirLevelOn(boolean spares) {
     long from = keep(HistoryKeeps.VALUES);
     log.apply(put("a", "1"));
@@ -127,6 +129,7 @@ class FullHistoryTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 2})
+  @Tag("slow")
   void valuesOfAMebibyteFillNoMoreThanTheStatedSize(int abortsBetween) {
     long from = keep(HistoryKeeps.VALUES);
     String value = "v".repeat(1 << 20);

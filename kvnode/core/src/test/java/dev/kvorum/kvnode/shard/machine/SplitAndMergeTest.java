@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The effects of shard commands, applied in any order with others: safety rule 19-22. */
@@ -305,6 +306,7 @@ public class SplitAndMergeTest {
   }
 
   @Test
+  @Tag("gate")
   void aTableThatIsOverFullAfterAnAbsorbRefusesNewNamesAndForgetsNone() {
     int each = DedupeTable.KEYS_MAX / 2 + 10;
     scriptedLog.apply(split(2));

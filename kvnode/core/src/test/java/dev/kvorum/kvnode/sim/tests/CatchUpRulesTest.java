@@ -118,6 +118,7 @@ class CatchUpRulesTest {
    * snapshot is installed.
    */
   @Test
+  @Tag("gate")
   void aLeaderThatStillInstallsASnapshotTransfersItsLeadership() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.TIGHT)) {
       SimNode behind = cluster.others(cluster.leader()).getFirst();

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -30,6 +31,7 @@ class DiskBudgetTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("gate")
   void overwritesOfManyShardsNeverFillTheVolume(EngineKind engine) {
     try (var cluster = cluster(1, 8, engine)) {
       SimNode node = cluster.leader();
@@ -104,6 +106,7 @@ class DiskBudgetTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("gate")
   void aFullFollowerStaysUpAndCatchesUpWhenThereIsRoom(EngineKind engine) {
     try (var cluster = cluster(3, 1, engine)) {
       SimNode full = cluster.others(cluster.leader()).getFirst();

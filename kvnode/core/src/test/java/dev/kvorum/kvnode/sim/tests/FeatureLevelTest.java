@@ -89,6 +89,7 @@ class FeatureLevelTest {
   }
 
   @Test
+  @Tag("gate")
   void aClusterOfTwoVersionsRisesToTheLevelOfTheOlderOneThoughTheNewerOneLeads() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
       SimNode leader = cluster.leaderOf(ShardDescriptor.META);
@@ -108,6 +109,7 @@ class FeatureLevelTest {
 
   /** It died with the old version, so the upgrade doesn't wait for it. */
   @Test
+  @Tag("gate")
   void anOldNodeThatWasDeadComesBackWithTheNewVersionOnly() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
       SimNode away = cluster.node(2);

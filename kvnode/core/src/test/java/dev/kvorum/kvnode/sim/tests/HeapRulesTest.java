@@ -125,6 +125,7 @@ class HeapRulesTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("gate")
   void writersShareThatLimitAndASplitWaitsForRoomToCopyThem(EngineKind engine) {
     start(engine, 1);
     cluster.nodes().forEach(node -> restartWith(node, SMALL / 2));
@@ -158,6 +159,7 @@ class HeapRulesTest {
   }
 
   @Test
+  @Tag("gate")
   void beforeTheUpgradeIsFinishedAWritePassesThatDropsExpiredRecords() {
     cluster = DirectedCluster.ofOne(EngineKind.ROCKSDB, DirectedCluster.ROOMY);
     restartWith(cluster.node(0), SMALL / 2);

@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,6 +35,7 @@ class LargeDataTest {
   /** Otherwise the empty node gets a replica for balance, in the place of a sound one. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
+  @Tag("gate")
   void rule15_noSoundReplicaIsGivenUpForANodeThatHasLostItsDisk(int ordinal) {
     try (var cluster = filled(4)) {
       SimNode wiped = cluster.node(ordinal);

@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -86,6 +87,7 @@ class ReplicaMoveTest {
    */
   @ParameterizedTest
   @EnumSource(names = {"MEMORY", "ROCKSDB"})
+  @Tag("gate")
   void theEndOfAReplicaSurvivesAPowerCutAtAnyPoint(EngineKind engine) {
     for (int operation = 0; operation < 16; operation++) {
       try (var cluster = ofFour(engine)) {

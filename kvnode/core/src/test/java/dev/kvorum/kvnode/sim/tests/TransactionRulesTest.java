@@ -55,6 +55,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -188,6 +189,7 @@ class TransactionRulesTest {
   /** A deadlock would last until recovery, which begins after 2 s. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4})
+  @Tag("gate")
   void ruleT9_transactionsThatShareKeysNeverWaitForEachOtherInACircle(int seed) {
     cluster.raiseLevel();
     cluster.reshard(6);

@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.iq80.leveldb.env.WritableFile;
 import org.iq80.leveldb.util.Slice;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -90,6 +91,7 @@ class LevelDbTablesTest {
 
   /** The disk is full at random bytes of logs, tables and manifests, also during the recovery. */
   @Test
+  @Tag("gate")
   void itGoesOnAfterAFullDiskAndOldViewsStayReadable() {
     SplittableRandom random = EngineSeeds.random("LevelDbTablesTest");
     int rounds = 60;

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.PerfContext;
@@ -37,6 +38,7 @@ class GetsBesideScansTest {
   @TempDir private Path directory;
 
   @Test
+  @Tag("slow")
   void getsFindIndexesAndFiltersInTheCache() throws RocksDBException {
     SharedDatabase sharedDatabase = RocksDbUnderTest.database(directory, new ArrayList<>());
     ColumnFamily columnFamily = ColumnFamily.create(new ReplicaName(1, 0), sharedDatabase);

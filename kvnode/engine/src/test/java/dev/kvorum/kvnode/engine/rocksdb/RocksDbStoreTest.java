@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ class RocksDbStoreTest {
   @TempDir private Path directory;
 
   @Test
+  @Tag("slow")
   void makesAndDropsManyReplicas() {
     try (RocksDbStore store = RocksDbUnderTest.open(directory)) {
       for (long replica = 0; replica < REPLICAS; replica++) {

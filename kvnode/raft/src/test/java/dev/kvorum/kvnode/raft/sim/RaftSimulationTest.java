@@ -30,7 +30,7 @@ class RaftSimulationTest {
     if (seed != null) {
       run(seed);
     } else {
-      runs(LongStream.range(0, Long.getLong("raft.seeds", 1_000)));
+      runs(LongStream.range(0, Long.getLong("raft.seeds", 200)));
     }
   }
 

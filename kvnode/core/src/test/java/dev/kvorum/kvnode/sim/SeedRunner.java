@@ -74,16 +74,15 @@ final class SeedRunner {
 
   /**
    * Runs a number of seeds, reports each failure at once, prints the totals, and throws if a seed
-   * has failed. It begins no more seeds after {@link SeedProgress#FAILED_MAX} failures.
+   * has failed. It begins no more seeds after {@link SeedProgress#FAILED_MAX} failures, or when the
+   * time is over.
    */
-  static RunTotals run(long from, long count, LongFunction<Scenario> scenarios) {
-    return new SeedRunner(from, seed -> seed < from + count, scenarios).runAll();
-  }
-
-  /** As above, for as many seeds as can begin within a time. */
-  static RunTotals run(long from, Duration time, LongFunction<Scenario> scenarios) {
-    long end = System.nanoTime() + time.toNanos();
-    return new SeedRunner(from, _ -> System.nanoTime() < end, scenarios).runAll();
+  static RunTotals run(long from, long count, Duration time, LongFunction<Scenario> scenarios) {
+    long begun = System.nanoTime();
+    LongPredicate isWanted =
+        seed ->
+            seed - from < count && Duration.ofNanos(System.nanoTime() - begun).compareTo(time) < 0;
+    return new SeedRunner(from, isWanted, scenarios).runAll();
   }
 
   RunTotals runAll() {

@@ -63,7 +63,7 @@ class SeedRunnerTest {
 
     public static void main(String[] args) {
       System.clearProperty("jdk.trackAllThreads");
-      SeedRunner.run(1, 0, seed -> Scenario.of(seed, 1));
+      SeedRunner.run(1, 0, Duration.ZERO, seed -> Scenario.of(seed, 1));
     }
   }
 

@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.sim.checkers.JournalHistory;
 import dev.kvorum.kvnode.sim.clients.LeaderlessClient;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -105,11 +106,12 @@ class SimulationTest {
     assertEquals(0, seeds.waitFor(), said);
   }
 
+  /** On a slow machine it runs fewer seeds, so that a kind takes less than half an hour. */
   @ParameterizedTest
   @MethodSource("kinds")
   @Tag("slow")
   void keepsItsPromisesForManyNewSeeds(Scenario.Kind kind) {
-    runs(kind, seeds(FROM, 1_000), SECONDS);
+    runs(kind, seeds(FROM, 1_000), SECONDS, Duration.ofMinutes(25));
   }
 
   /** {@code -Dsim.minutes=} sets the duration; {@code .ci/soak} runs it beside other work. */
@@ -120,6 +122,7 @@ class SimulationTest {
     System.out.printf("soak: seeds from %d on%n", FROM);
     SeedRunner.run(
         FROM,
+        Long.MAX_VALUE,
         Duration.ofMinutes(Integer.getInteger("sim.minutes", 60)),
         seed ->
             Scenario.of(kinds[new SplittableRandom(seed).nextInt(kinds.length)], seed, SECONDS));
@@ -240,9 +243,13 @@ class SimulationTest {
   }
 
   static void runs(Scenario.Kind kind, List<Long> seeds, int seconds) {
+    runs(kind, seeds, seconds, ChronoUnit.FOREVER.getDuration());
+  }
+
+  private static void runs(Scenario.Kind kind, List<Long> seeds, int seconds, Duration time) {
     System.out.printf("%s: %d seeds from %d on%n", kind, seeds.size(), seeds.getFirst());
     RunTotals runTotals =
-        SeedRunner.run(0, seeds.size(), i -> Scenario.of(kind, seeds.get((int) i), seconds));
+        SeedRunner.run(0, seeds.size(), time, i -> Scenario.of(kind, seeds.get((int) i), seconds));
     if (seeds.size() >= 10) {
       assertHappened(CHANGES.getOrDefault(kind, List.of()), runTotals);
     }

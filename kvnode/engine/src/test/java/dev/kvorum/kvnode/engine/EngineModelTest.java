@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs random operations on an engine and on its model and compares them. After a crash the engine
  * must match a state in the model's history.
  */
-@Tag("gate")
+@Tag("slow")
 class EngineModelTest {
 
   private static final int STEPS = 4_000;

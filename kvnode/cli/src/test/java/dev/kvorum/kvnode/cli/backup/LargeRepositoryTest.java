@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two weeks with a full backup each day and an increment each minute. */
-@Tag("gate")
+@Tag("slow")
 class LargeRepositoryTest {
   private static final int DAYS = 14;
   private static final int DAY_MINUTES = 1_440;

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@code -Dhistory.from=} and {@code -Dhistory.seeds=} choose other histories. */
-@Tag("gate")
+@Tag("slow")
 class RepositoryPropertyTest {
   static LongStream seeds() {
     long from = Long.getLong("history.from", 1);

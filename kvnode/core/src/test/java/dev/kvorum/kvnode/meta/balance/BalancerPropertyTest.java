@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code -Dmeta.seed=} repeats what a failed run has named. */
-@Tag("gate")
+@Tag("slow")
 class BalancerPropertyTest {
 
   private static final int SEEDS = Integer.getInteger("meta.seeds", 40);

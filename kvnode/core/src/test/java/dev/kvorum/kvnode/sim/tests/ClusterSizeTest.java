@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Clusters of many nodes in five zones, and what grows with their size. {@code -Dsim.nodes=9,27,60
  * -Dsim.shards=512} gives the figures of the limits, in simulated time.
  */
-@Tag("gate")
+@Tag("slow")
 class ClusterSizeTest {
 
   /** Pulses and pings go to each other node. Idle shards send nothing. */

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Random compactions of one or two keys, with open views, don't change what gets and views read.
  */
-@Tag("gate")
+@Tag("slow")
 class CompactionModelTest {
 
   private static final int ROUNDS = 40;

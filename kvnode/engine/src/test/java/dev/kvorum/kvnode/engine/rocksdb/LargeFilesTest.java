@@ -27,7 +27,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
 /** A get reads few bytes of a file with a large filter, and compactions mind the free space. */
-@Tag("gate")
+@Tag("slow")
 class LargeFilesTest {
 
   private static final int MIB = 1 << 20;

@@ -31,14 +31,6 @@ java_tests() { # java_tests [OPTION OF MAVEN]...
   esac
 }
 
-live_tests() {
-  if "$root/.ci/kubernetes" there; then
-    use_kubernetes
-    export LIVE_KUBECONFIG=$KUBECONFIG
-  fi
-  .ci/k3s live "$(selection classes)"
-}
-
 # A test with processes gets a second try, which .ci/second-tries allows only if the test ran out of time.
 with_second_tries() {
   "$@" -Dsurefire.rerunFailingTestsCount=1 -Dfailsafe.rerunFailingTestsCount=1

@@ -115,6 +115,7 @@ call_part() {
 # The processes may have to clean up first, so they get two minutes.
 end_processes() {
   local waited=0
+  running=${running:-$(jobs -p)} # an interrupt may come before run_part has noted the group
   [ -n "$running" ] || return 0
   kill -- "-$running" 2>/dev/null || true
   while kill -0 -- "-$running" 2>/dev/null; do

@@ -5,7 +5,7 @@
 # Prints what this machine lacks for a part, or nothing.
 missing_for() {
   case $1 in
-    verify | unit) has promtool || has apt-get || echo 'promtool, or apt-get to fetch it' ;;
+    verify | long-unit) has promtool || has apt-get || echo 'promtool, or apt-get to fetch it' ;;
     lint | other-clients) has go npm && has_python || echo 'Go, Node.js and Python with venv' ;;
     clients) has go && has_python || echo 'Go, and Python with venv' ;;
     cluster-clients) has go gcc && has_python || echo 'Go, gcc and Python with venv' ;;
@@ -16,7 +16,7 @@ missing_for() {
     recipes) has micromamba gcc openssl || echo 'micromamba, gcc and openssl' ;;
     browser) .ci/browser there || echo 'chromium and chromedriver' ;;
     k3s) .ci/k3s there || echo 'Docker' ;;
-    crd | live) .ci/kubernetes there || .ci/k3s there || echo "Docker, or a Kubernetes as '.ci/kubernetes --help' describes" ;;
+    live) .ci/kubernetes there || .ci/k3s there || echo "Docker, or a Kubernetes as '.ci/kubernetes --help' describes" ;;
     on-kubernetes | e2e-*) .ci/kubernetes there || echo "a Kubernetes as '.ci/kubernetes --help' describes" ;;
   esac
 }

@@ -25,8 +25,8 @@ jobs:
           - verify
           - lint clients
           - unit simulation
-          - processes try-it backup-drill
-          - on-kubernetes crd
+          - processes try-it
+          - on-kubernetes
     steps:
       - uses: actions/checkout@v5
         with:

@@ -86,7 +86,7 @@ class ChaosMainTest {
   }
 
   @Test
-  @Tag("gate")
+  @Tag("slow")
   void aLeaderlessKeyspaceIsCheckedWithoutCreatedOrReplacedOutcomes() throws IOException {
     try (var store = new FakeStore(FakeStore.Fault.NONE, true)) {
       assertEquals(0, run(store, "--keyspace=carts"), this::out);
@@ -140,7 +140,7 @@ class ChaosMainTest {
 
   @ParameterizedTest
   @EnumSource(names = {"TEARS_BATCHES", "SKIPS_CHECKS", "DENIES_COMMITS", "READS_STALE"})
-  @Tag("gate")
+  @Tag("slow")
   void brokenTransactionsEndInExitOneWithTheirCalls(FakeStore.Fault fault) throws IOException {
     try (var store = new FakeStore(fault, true)) {
       assertEquals(1, run(store, "--workload=transactions", "--clients=4"), this::out);
@@ -156,7 +156,7 @@ class ChaosMainTest {
   }
 
   @Test
-  @Tag("gate")
+  @Tag("slow")
   void readsAndPlainPutsProveNothingAboutTransactions() throws IOException {
     try (var store = new FakeStore(FakeStore.Fault.STAYS_LOCKED, true)) {
       assertEquals(3, run(store, "--workload=transactions"), this::out);
@@ -207,7 +207,7 @@ class ChaosMainTest {
   }
 
   @Test
-  @Tag("gate")
+  @Tag("slow")
   void aMissingTokenEndsTheRunLongBeforeItsComebackTime() throws IOException {
     try (var store = new FakeStore(FakeStore.Fault.NEEDS_TOKEN, true)) {
       assertEquals(5, run(store, "--comeback=1h"), this::out);

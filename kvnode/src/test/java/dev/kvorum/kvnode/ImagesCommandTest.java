@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * What {@code bin/images} asks of Maven, the engines and the distributions. They are the stubs in
  * {@code src/test/resources/images}, and no real one is on the PATH.
  */
-@Tag("gate")
+@Tag("slow")
 class ImagesCommandTest {
 
   private static final Path STUBS = Path.of("src/test/resources/images").toAbsolutePath();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The image's build fails unless the training run answers all requests of the operator. */
-@Tag("gate")
+@Tag("slow")
 class StartupTrainingTest {
 
   /** Machine code for the builder's processor crashes on an older one. */

@@ -73,11 +73,10 @@ class PartsTest {
   }
 
   @Test
-  void eachKindOfSeedHasAPart() {
-    List<String> options = selections.stream().map(Selection::options).toList();
-    for (Scenario.Kind kind : Scenario.Kind.values()) {
-      assertTrue(options.contains("-Dsim.kind=" + kind), "no part runs new seeds of " + kind);
-    }
+  void partsRunTheKnownSeedsAndNewSeedsOfEachKind() {
+    List<Scenario.Kind> all = List.of(Scenario.Kind.values());
+    assertEquals(all, kindsOfParts("known-seeds-"));
+    assertEquals(all, kindsOfParts("seeds-"));
   }
 
   /** A script that runs such tests names their folder, or a folder above it. */
@@ -129,6 +128,15 @@ class PartsTest {
 
   private static boolean isSelected(JavaTest test) {
     return selections.stream().anyMatch(selection -> selection.has(test));
+  }
+
+  private static List<Scenario.Kind> kindsOfParts(String prefix) {
+    return selections.stream()
+        .filter(row -> row.part().startsWith(prefix))
+        .flatMap(row -> Stream.of(row.options().replace("-Dsim.kind=", "").split(",")))
+        .map(Scenario.Kind::valueOf)
+        .sorted()
+        .toList();
   }
 
   private static List<String> partsOf(String script) throws Exception {

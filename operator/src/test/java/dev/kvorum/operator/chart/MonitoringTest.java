@@ -102,7 +102,7 @@ class MonitoringTest {
   }
 
   @Test
-  @Tag("gate")
+  @Tag("slow")
   void alertsFireAndEndAsTheirScenariosSay() throws Exception {
     succeeds("when alerts fire", "test", "rules", "src/test/resources/chart/alerts-test.yaml");
   }

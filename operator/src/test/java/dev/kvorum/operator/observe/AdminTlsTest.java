@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The operator trusts what the nodes trust, and a node that it can't verify is unknown. */
 @EnableKubernetesMockClient(https = false, crud = true)
-@Tag("gate")
+@Tag("slow")
 class AdminTlsTest {
 
   private static final String ANSWERS = "answers";

@@ -43,7 +43,7 @@ class OptionalObjectsTest {
   }
 
   @Test
-  @Tag("gate")
+  @Tag("slow")
   void eachIsTriedAndEachFailureIsTold() throws IOException {
     answer(SERVICE, 200, "{\"apiVersion\":\"v1\",\"kind\":\"Service\"}");
     answer(POLICY, 422, status(422, "no such port"));

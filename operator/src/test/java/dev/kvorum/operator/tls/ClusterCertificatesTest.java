@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @EnableKubernetesMockClient(https = false, crud = true)
-@Tag("gate")
+@Tag("slow")
 class ClusterCertificatesTest {
 
   private static final String OWN = "tls: {nodes: Required}";

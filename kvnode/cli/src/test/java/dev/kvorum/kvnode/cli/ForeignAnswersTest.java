@@ -117,7 +117,7 @@ class ForeignAnswersTest {
           +tokens create ann                   | 3   3   4    4    4   3   3   3   4   4   4   4   4
           +tokens revoke 0123456789ab          | 3   3   4    4    4   3   3   3   4   4   4   4   4
           """)
-  @Tag("gate")
+  @Tag("slow")
   void noVerbTakesAForeignAnswerForThatOfANode(String verb, String row) {
     String cells = row.replace(" ", "");
     assertAll(
@@ -180,7 +180,7 @@ class ForeignAnswersTest {
 
   @ParameterizedTest
   @EnumSource(names = {"MOVED_308", "LOGIN_PAGE"})
-  @Tag("gate")
+  @Tag("slow")
   void aForeignAnswerRenewsNoLock(Foreign foreign) throws IOException {
     var command = new ScriptedCommand(folder);
     assertEquals(

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(600)
-@Tag("gate")
+@Tag("slow")
 class PodDiscoveryTest {
 
   private static final KubeCluster CLUSTER =

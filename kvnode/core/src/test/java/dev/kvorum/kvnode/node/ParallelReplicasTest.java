@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * No replica relies on the thread that gives turns to others of its node: here each has its own.
  */
-@Tag("gate")
+@Tag("slow")
 class ParallelReplicasTest {
 
   private static final String KEYSPACE = ClusterState.DEFAULT_KEYSPACE;

@@ -43,7 +43,7 @@ class EnginePowerLossTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"MEMORY", "CACHED"})
-  @Tag("gate")
+  @Tag("slow")
   void powerCutsLeaveTheStateOfAnIndexNotBelowTheDurableOne(EngineUnderTest engine)
       throws Exception {
     cut(engine, 1);
@@ -64,7 +64,7 @@ class EnginePowerLossTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"MEMORY", "CACHED"})
-  @Tag("gate")
+  @Tag("slow")
   void aLyingDiskIsCaught(EngineUnderTest engine) throws Exception {
     WatchedFolder watched = watch(Syncs.LYING);
     long durable = run(watched, engine, 0, 3);

@@ -18,7 +18,7 @@ public final class KnownSeeds {
   public static void main(String[] args) {
     List<Long> seeds = LongStream.rangeClosed(1, Long.parseLong(args[0])).boxed().toList();
     int exitCode = 0;
-    for (Scenario.Kind kind : Scenario.Kind.values()) {
+    for (Scenario.Kind kind : SimulationTest.kinds()) {
       try {
         SimulationTest.runs(kind, seeds, SECONDS);
       } catch (RuntimeException | AssertionError e) {

@@ -98,7 +98,10 @@ class SimulationTest {
   void keepsItsPromisesForKnownSeeds() throws Exception {
     String count = Integer.getInteger("sim.seeds", KnownSeeds.COUNT).toString();
     Process seeds =
-        JavaProcess.of(List.of("-Xmx2g"), KnownSeeds.class.getName(), List.of(count))
+        JavaProcess.of(
+                List.of("-Xmx2g", "-Dsim.kind=" + System.getProperty("sim.kind", "")),
+                KnownSeeds.class.getName(),
+                List.of(count))
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     String said = new String(seeds.getInputStream().readAllBytes(), UTF_8);
@@ -232,9 +235,12 @@ class SimulationTest {
                 Stream.of("level " + old + " to " + FeatureLevel.NEWEST, "back to level " + old));
   }
 
-  private static List<Scenario.Kind> kinds() {
+  /** All kinds, or those that {@code -Dsim.kind=} names, with commas between them. */
+  static List<Scenario.Kind> kinds() {
     String only = System.getProperty("sim.kind", "");
-    return only.isEmpty() ? List.of(Scenario.Kind.values()) : List.of(Scenario.Kind.valueOf(only));
+    return only.isEmpty()
+        ? List.of(Scenario.Kind.values())
+        : Stream.of(only.split(",")).map(Scenario.Kind::valueOf).toList();
   }
 
   private static List<Long> seeds(long from, int defaultCount) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which files a node can use. */
-@Tag("gate")
+@Tag("slow")
 class NodeCertificatesTest {
 
   private static final TestCa CA = new TestCa("cluster");

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Readers beside the one writer never see half a batch, and never an older state after a newer one.
  */
-@Tag("gate")
+@Tag("slow")
 class EngineConcurrencyTest {
 
   private static final int BATCHES = 5_000;

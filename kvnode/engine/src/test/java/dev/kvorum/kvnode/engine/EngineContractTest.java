@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The contract of {@link Engine}, for all engines and their wrappers. */
 @ParameterizedClass
 @MethodSource("dev.kvorum.kvnode.engine.EngineSubjects#all")
-@Tag("gate")
+@Tag("slow")
 class EngineContractTest {
 
   private static final long REPLICA = 7;

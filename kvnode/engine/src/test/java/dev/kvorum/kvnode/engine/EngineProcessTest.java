@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
  * Cases that need a separate process: kill -9, memory outside the heap, a library that can't be
  * unpacked.
  */
-@Tag("gate")
+@Tag("slow")
 class EngineProcessTest {
 
   /**

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Private CAs, proxies, identities and the habits of other stores, against mocks on loopback. */
 @Timeout(300)
-@Tag("gate")
+@Tag("slow")
 class S3EnvironmentTest {
 
   private static final TestCa CA = new TestCa("company");

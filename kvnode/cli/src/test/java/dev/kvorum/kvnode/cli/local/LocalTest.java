@@ -28,7 +28,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kv local} with real processes that only pretend to be nodes. */
-@Tag("gate")
+@Tag("slow")
 class LocalTest {
 
   /** The numbers of these signals on Linux. */

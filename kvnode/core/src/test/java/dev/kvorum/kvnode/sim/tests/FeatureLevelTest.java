@@ -65,7 +65,7 @@ class FeatureLevelTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
-  @Tag("gate")
+  @Tag("slow")
   void anUpgradeCanBeUndoneUntilItIsFinished(int old) {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
       cluster.nodes().forEach(node -> install(cluster, node, old));
@@ -89,7 +89,7 @@ class FeatureLevelTest {
   }
 
   @Test
-  @Tag("gate")
+  @Tag("slow")
   void aClusterOfTwoVersionsRisesToTheLevelOfTheOlderOneThoughTheNewerOneLeads() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
       SimNode leader = cluster.leaderOf(ShardDescriptor.META);
@@ -109,7 +109,7 @@ class FeatureLevelTest {
 
   /** It died with the old version, so the upgrade doesn't wait for it. */
   @Test
-  @Tag("gate")
+  @Tag("slow")
   void anOldNodeThatWasDeadComesBackWithTheNewVersionOnly() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
       SimNode away = cluster.node(2);

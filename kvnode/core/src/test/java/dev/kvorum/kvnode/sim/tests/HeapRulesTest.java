@@ -107,7 +107,7 @@ class HeapRulesTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("gate")
+  @Tag("slow")
   void idempotencyRecordsOfAllShardsShareOneLimitAndExpireWhileIdle(EngineKind engine) {
     start(engine, 2);
     cluster.nodes().forEach(node -> restartWith(node, SMALL / 2));
@@ -125,7 +125,7 @@ class HeapRulesTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("gate")
+  @Tag("slow")
   void writersShareThatLimitAndASplitWaitsForRoomToCopyThem(EngineKind engine) {
     start(engine, 1);
     cluster.nodes().forEach(node -> restartWith(node, SMALL / 2));
@@ -159,7 +159,7 @@ class HeapRulesTest {
   }
 
   @Test
-  @Tag("gate")
+  @Tag("slow")
   void beforeTheUpgradeIsFinishedAWritePassesThatDropsExpiredRecords() {
     cluster = DirectedCluster.ofOne(EngineKind.ROCKSDB, DirectedCluster.ROOMY);
     restartWith(cluster.node(0), SMALL / 2);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leaderless keyspaces, one rule of {@code docs/internals/safety.md} after another. */
-@Tag("gate")
+@Tag("slow")
 class LeaderlessRulesTest {
   private static final String CARTS = "carts";
   private static final long HOUR_MILLIS = 3_600_000;

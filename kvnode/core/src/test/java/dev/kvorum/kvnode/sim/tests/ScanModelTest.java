@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Scans of five nodes, which have not all shards, beside a sorted set (safety rule 23). */
-@Tag("gate")
+@Tag("slow")
 class ScanModelTest {
 
   private static final List<String> PARTS =

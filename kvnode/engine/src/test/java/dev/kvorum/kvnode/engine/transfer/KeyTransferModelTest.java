@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * meanwhile, crash together with it, and are deleted as soon as the replica doesn't need them any
  * more.
  */
-@Tag("gate")
+@Tag("slow")
 class KeyTransferModelTest {
 
   private static final int STEPS = 4_000;

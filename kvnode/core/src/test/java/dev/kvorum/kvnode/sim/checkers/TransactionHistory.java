@@ -153,14 +153,18 @@ public final class TransactionHistory {
     }
   }
 
-  /** Timeouts end a deadlock, so no client would notice one (safety rule T9). */
+  /**
+   * Timeouts end a deadlock, so no client would notice one (safety rule T9). This checks the
+   * attempts that wait by hash. It reads the field of the id, because a bug in a method of the
+   * production code must not change what is checked.
+   */
   private void checkOrder(TransactionStep.Prepare prepare) {
     long hash = Integer.toUnsignedLong(prepare.hash());
     long highest = highestPrepared.merge(prepare.attempt(), hash, Math::max);
     SimFailure.check(
         !prepares.add(prepare.attempt() + " " + hash)
             || !prepare.waits()
-            || prepare.attempt().waitsByAge()
+            || prepare.attempt().serialParts() == AttemptId.BY_AGE
             || hash == highest,
         "an attempt waits only above its locks",
         prepare.attempt());

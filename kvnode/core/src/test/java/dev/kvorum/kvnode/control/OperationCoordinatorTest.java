@@ -14,11 +14,14 @@ import dev.kvorum.kvnode.log.WalOptions;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.KeyspaceCommand;
+import dev.kvorum.kvnode.meta.KeyspaceStep;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.NodeCapacity;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeJoined;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.StepCompleted;
 import dev.kvorum.kvnode.meta.balance.BalancerLimits;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.PeerResponseHandler;
@@ -44,6 +47,7 @@ import dev.kvorum.kvnode.shard.route.LocalShards;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,6 +86,7 @@ class OperationCoordinatorTest {
 
   private static final class ManualClock implements Clock {
     private long nanos = MILLI;
+    private long aheadMillis;
 
     @Override
     public long nanos() {
@@ -90,7 +95,7 @@ class OperationCoordinatorTest {
 
     @Override
     public long wallMillis() {
-      return nanos / MILLI;
+      return nanos / MILLI + aheadMillis;
     }
   }
 
@@ -198,6 +203,53 @@ class OperationCoordinatorTest {
     assertNotSame(then, view(), "planned anew");
   }
 
+  /** Otherwise a wrong date deletes data that an administrator still wants to bring back. */
+  @Test
+  void ruleA4_aDroppedKeyspaceAgesByTheTimeThatPassesAndNotByTheDate() {
+    becomeCoordinator();
+    long id = dropNewKeyspace(5);
+    passTwoSeconds();
+
+    clock.aheadMillis = Duration.ofDays(365).toMillis();
+    passTwoSeconds();
+    assertEquals(5, hoursLeft(id));
+
+    clock.nanos += Duration.ofHours(1).toNanos();
+    passTwoSeconds();
+    assertEquals(4, hoursLeft(id));
+  }
+
+  /** Proposes the steps itself, as the keyspace's shard has no replica here. Returns the id. */
+  private long dropNewKeyspace(long hours) {
+    long shard = state().next().shard();
+    var places = List.of(new KeyspaceCommand.ShardNodes(List.of(SELF)));
+    commit(new KeyspaceCommand.Create("orders", EngineKind.MEMORY, places, 0, 0, 0, 1));
+    commit(new StepCompleted(shard, state().shard(shard).orElseThrow().epoch(), 1));
+    long id = state().keyspace("orders").orElseThrow().id();
+    commit(new KeyspaceCommand.Drop(id, hours, 1));
+    commit(new KeyspaceStep.Configure(id, List.of(shard)));
+    commit(new StepCompleted(shard, state().shard(shard).orElseThrow().epoch(), 1));
+    commit(new KeyspaceStep.FreeName(id));
+    return id;
+  }
+
+  private void commit(MetaCommand command) {
+    propose(command);
+    settle();
+  }
+
+  private ClusterState state() {
+    return map.state().orElseThrow();
+  }
+
+  private long hoursLeft(long id) {
+    return state().keyspaces().stream()
+        .filter(keyspace -> keyspace.id() == id)
+        .findFirst()
+        .orElseThrow()
+        .hoursLeft();
+  }
+
   /** Runs the next round of questions and the plan from it, while meta's replica does nothing. */
   private void hearNewcomer() {
     clock.nanos += 1_000 * MILLI;
@@ -213,6 +265,10 @@ class OperationCoordinatorTest {
     }
     propose(new MetaCommand.Form(FORMED));
     settle();
+    passTwoSeconds();
+  }
+
+  private void passTwoSeconds() {
     for (int i = 0; i < 200; i++) {
       clock.nanos += 10 * MILLI;
       tick();
@@ -246,7 +302,7 @@ class OperationCoordinatorTest {
   }
 
   private long version() {
-    return map.state().orElseThrow().version();
+    return state().version();
   }
 
   private ShardDescriptor metaShard() {

@@ -84,6 +84,13 @@ class RangeCommandTest {
     assertEquals(3, cluster.state.next().shard(), "and its id is given to nobody");
   }
 
+  /** Otherwise the donor serves its keys again while the receiver takes them over. */
+  @Test
+  void aLateAbsorbChangesNothingAfterTheDonorWasUnfrozen() {
+    ClusterState unfrozen = new Unfreeze(MERGE, AT).next(merging().state);
+    assertEquals(unfrozen, new Absorb(MERGE, 42, AT).next(unfrozen));
+  }
+
   @Test
   void ofAbsorbAndUnfreezeOneIsDecided() {
     ScriptedCluster absorbed = merging().does(new Absorb(MERGE, 42, AT));

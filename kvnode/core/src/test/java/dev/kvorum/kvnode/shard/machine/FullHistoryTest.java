@@ -113,6 +113,21 @@ class FullHistoryTest {
         increment(from));
   }
 
+  /** After a merge, the hashes of the donor and of the receiver have different positions. */
+  @Test
+  void anIncrementGoesOnFromThePositionOfEachHash() {
+    HashRange lower = HashRange.even(2).getFirst();
+    HashRange upper = HashRange.even(2).getLast();
+    String low = SplitAndMergeTest.keyIn(lower, 0);
+    long early = keep(HistoryKeeps.RENEWALS);
+    log.applyAll(put(low, "1"), put(SplitAndMergeTest.keyIn(upper, 0), "1"));
+    long late = machine.version();
+    assertEquals(
+        Optional.of(List.of(low + "=1")),
+        increment(
+            List.of(new WatchPosition(lower, early, early), new WatchPosition(upper, late, late))));
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("slow")
@@ -237,9 +252,12 @@ class FullHistoryTest {
   }
 
   private Optional<List<String>> increment(long from) {
+    return increment(at(from));
+  }
+
+  private Optional<List<String>> increment(List<WatchPosition> from) {
     try (ShardView view = ShardView.of(machine).orElseThrow()) {
-      return view.readChanges(
-              new ShardView.Selection(HashRange.ALL, 0), at(from), new byte[0], 1 << 20)
+      return view.readChanges(new ShardView.Selection(HashRange.ALL, 0), from, new byte[0], 1 << 20)
           .map(found -> found.rows().stream().map(FullHistoryTest::text).toList());
     }
   }

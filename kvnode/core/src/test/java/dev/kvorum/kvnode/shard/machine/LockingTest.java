@@ -242,6 +242,18 @@ class LockingTest {
   }
 
   @Test
+  void aWatchThatHasPassedThePrepareGetsTheCommittedChange() {
+    log.apply(
+        new ShardCommand.Configure(
+            2, new ShardSettings(0, false, 0, 60_000, HistoryKeeps.KEYS, false)));
+    Prepare prepare = prepare(1, put("a", "v"));
+    var prepared = (Outcome.Prepared) log.apply(prepare);
+    long passed = machine.version();
+    log.apply(finish(prepare, tickets(prepare, prepared)));
+    assertEquals(List.of(KeyChange.Type.PUT), changesAfter(passed));
+  }
+
+  @Test
   void aLockedKeyLivesForAllReadersAndExpiresAfterwards() {
     log.apply(
         new ShardCommand.Configure(
@@ -371,9 +383,13 @@ class LockingTest {
   }
 
   private List<KeyChange.Type> changes() {
+    return changesAfter(0);
+  }
+
+  private List<KeyChange.Type> changesAfter(long version) {
     var request =
         new ChangesRequest(
-            List.of(new WatchPosition(HashRange.ALL, 0, 0)),
+            List.of(new WatchPosition(HashRange.ALL, version, version)),
             KeyRange.ALL,
             WatchedChanges.LATEST,
             9,

@@ -175,6 +175,18 @@ class RegisterMachineTest {
     assertEquals("k- new=v11", replica.values(2));
   }
 
+  /** Rule L10: a copy may be of any age, so only its epoch keeps a deleted value away. */
+  @Test
+  void aCopyFromAnEarlierEpochBringsNoDeletedValueBack() {
+    var stuck = new RegisterCommand.Copy(1, List.of(value("k", 5)));
+    replica.apply(List.of(put(1, "k", 5), delete(1, "k", 9)));
+    replica.enter(2, new DeletionBounds(10, 10));
+    replica.apply(new RegisterCommand.Forget(2, List.of(bytes("k"))));
+    WriteResult result = replica.apply(stuck);
+    assertEquals("", replica.values(2));
+    assertInstanceOf(WriteResult.KeyNotInShard.class, result);
+  }
+
   @Test
   void aForgottenDeletionIsNoLongerThereAndIsRemoved() {
     replica.apply(List.of(delete(1, "a", 9), delete(1, "b", 12), put(1, "c", 3)));

@@ -3,22 +3,26 @@ package dev.kvorum.kvnode.shard.route;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.bytes;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.named;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.put;
+import static dev.kvorum.kvnode.shard.machine.ScriptedLog.writer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.ComparisonCommand;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
+import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.StepCompleted;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
@@ -74,6 +78,18 @@ class RouterTest {
     peers.asked.clear();
     assertEquals(new Outcome.Created(1), write());
     assertEquals(List.of(102L), peers.asked, "the hint is remembered");
+  }
+
+  @Test
+  void aHintIsReplacedWhenAnotherNodeLeads() {
+    for (long leader : List.of(102L, 101L)) {
+      peers.script =
+          (node, _) -> new PeerResponse.Replied(node == leader ? CREATED : elsewhere(leader));
+      assertEquals(new Outcome.Created(1), write(2_000));
+      peers.asked.clear();
+      assertEquals(new Outcome.Created(1), write(2_000));
+      assertEquals(List.of(leader), peers.asked);
+    }
   }
 
   @Test
@@ -145,6 +161,30 @@ class RouterTest {
                 ? new PeerResponse.Lost("the lane broke")
                 : new PeerResponse.Busy();
     untilAskedAgain(millis -> assertEquals(new Outcome.Unknown(), writeOnce(millis)));
+  }
+
+  /**
+   * The lost attempt may have applied both lines before a split. Its repeat leaves the second line
+   * to the child, which is busy (safety rule A19).
+   */
+  @Test
+  void aMovedLineOfALostGroupStaysUnknownWhenItsNewShardRefusesIt() {
+    map.setEnforcedLevel(FeatureLevel.NEWEST);
+    map.update(
+        new RaiseLevel(FeatureLevel.NEWEST, List.of(100L, 101L, 102L))
+            .next(map.state().orElseThrow()));
+    var onlyFirst = new Outcome.GroupWritten(List.of(new Outcome.Created(1), Outcome.NOT_DONE));
+    peers.script =
+        (_, _) ->
+            switch (peers.asked.size()) {
+              case 1 -> new PeerResponse.Lost("the lane broke");
+              case 2 -> new PeerResponse.Replied(ReplyCodec.encode(onlyFirst));
+              default -> new PeerResponse.Busy();
+            };
+    var group = new WriteGroup(List.of(put("a", "v"), put("b", "v")), Optional.of(writer(1, 1)));
+    assertEquals(
+        List.of(new Outcome.Created(1), new Outcome.Unknown()),
+        router.writeGroup("default", group, in(10_000)));
   }
 
   @Test

@@ -123,6 +123,12 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <!-- Runs the directed test of a mutant in the mutant's classes. -->
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-server-mock</artifactId>
       <scope>test</scope>
@@ -163,6 +169,14 @@
         <dependency>
           <groupId>dev.kvorum</groupId>
           <artifactId>kvorum-engine</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <!-- Has the directed tests of the client's mutants. -->
+          <groupId>dev.kvorum</groupId>
+          <artifactId>kvorum-client</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>

@@ -6,8 +6,8 @@ import java.lang.classfile.CodeBuilder;
 import java.util.List;
 
 /**
- * Faults that are put into the production code on purpose, to prove that the simulation finds them.
- * Most break a rule of {@code docs/internals/safety.md}.
+ * Faults that are put into the production code on purpose, to prove that the tests find them. Most
+ * break a rule of {@code docs/internals/safety.md}.
  */
 public enum Mutant {
   /** The log is written and never forced (safety rule 8). */

@@ -100,7 +100,7 @@ record Mutation(String owner, String method, Change change) {
     return qualified(owner);
   }
 
-  private static String qualified(String name) {
+  static String qualified(String name) {
     return name.startsWith("client.") ? "dev.kvorum." + name : ROOT + name;
   }
 

@@ -10,7 +10,7 @@ missing_for() {
     clients) has go && has_python || echo 'Go, and Python with venv' ;;
     cluster-clients) has go gcc && has_python || echo 'Go, gcc and Python with venv' ;;
     java-17) [ -n "$(java_17)" ] || echo 'a Java 17 in /usr/lib/jvm or JAVA_HOME_17_X64' ;;
-    processes | backup-drill | process-backups) has minio || has micromamba || echo 'minio, or micromamba to fetch it' ;;
+    backup-drill | process-backups) has minio || has micromamba || echo 'minio, or micromamba to fetch it' ;;
     long-storage | process-faults | process-damage) has gcc || echo 'gcc' ;;
     bench) has go || echo 'Go' ;;
     recipes) has micromamba gcc openssl || echo 'micromamba, gcc and openssl' ;;

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Watches, mirrors and locks of the Java client, and the verbs of {@code kv}, with real nodes. */
 @Tag("process")
+@Tag("slow")
 @Timeout(900)
 class ClientWatchAndLockTest {
 

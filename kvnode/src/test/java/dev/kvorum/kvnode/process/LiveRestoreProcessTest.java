@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Restores into keyspaces that are in use, on a real node. */
 @Tag("process")
+@Tag("slow")
 @Timeout(900)
 class LiveRestoreProcessTest {
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Keyspaces with one replica, whose last shard is on node 2 and whose first is not. */
 @Tag("process")
+@Tag("slow")
 class LostShardProcessTest {
   private static final String SOUND = keyIn(0);
   private static final String LOST = keyIn(2);

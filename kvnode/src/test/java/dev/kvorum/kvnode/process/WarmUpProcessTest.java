@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The nodes of other tests have no second compiler, and so no warm-up. */
 @Tag("process")
+@Tag("slow")
 @Timeout(1800)
 class WarmUpProcessTest {
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("process")
+@Tag("slow")
 class ScratchClusterTest {
 
   /** Enough to have each kind. */

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Backups in a real S3 server. */
 @Tag("process")
+@Tag("slow")
 @Timeout(600)
 class S3TargetTest {
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The AOT cache is used where it fits, and nothing depends on it. */
 @Tag("process")
+@Tag("slow")
 class StartCacheTest {
 
   private static final String MAIN = "dev.kvorum.kvnode.Main";

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 @Tag("process")
+@Tag("slow")
 class LockTest {
 
   private static final byte[] JOB = "job".getBytes(StandardCharsets.UTF_8);

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledOnOs(OS.LINUX)
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("process")
+@Tag("slow")
 class LockedCommandTest {
 
   private static final byte[] JOB = "job".getBytes(UTF_8);

@@ -37,11 +37,16 @@ with_second_tries() {
   .ci/second-tries
 }
 
-# Fails if a part with a row has run no Java test. Maven passes if it finds no test, or skips all of them.
+# Maven also passes if it finds no test, or skips all of them. So a part with a row must have run a test, and each class that the row
+# names without a wildcard must have a report.
 expect_tests() {
-  local reported skipped
+  local reported skipped patterns pattern
   grep -q "^$part  " .ci/parts/java-tests.txt || return 0
   reported=$(find . -name 'TEST-*.xml' -exec cat {} + | grep -c '<testcase ' || true)
   skipped=$(.ci/reports | grep -c '^skipped' || true)
   [ "$reported" -gt "$skipped" ] || fail "no test of $part has run"
+  IFS=, read -ra patterns <<<"$(selection classes)"
+  for pattern in "${patterns[@]%%#*}"; do
+    [[ $pattern = *[*!]* ]] || [ -n "$(find . -name "TEST-*.$pattern.xml")" ] || fail "$pattern has not run"
+  done
 }

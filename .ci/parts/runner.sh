@@ -115,15 +115,17 @@ call_part() {
 # The processes may have to clean up first, so they get two minutes.
 end_processes() {
   local waited=0
-  running=${running:-$(jobs -p)} # an interrupt may come before run_part has noted the group
   [ -n "$running" ] || return 0
   kill -- "-$running" 2>/dev/null || true
-  while kill -0 -- "-$running" 2>/dev/null; do
+  while has_processes "$running"; do
     [ $((waited += 1)) -le 120 ] || { kill -9 -- "-$running" 2>/dev/null || true; break; }
     sleep 1
   done
   running=''
 }
+
+# Processes that have ended don't count. In a container, nothing may ever collect them.
+has_processes() { ps -A -o pgid= -o stat= | awk -v group="$1" '$1 == group && $2 !~ /^Z/ { found = 1 } END { exit !found }'; }
 
 # Moves the reports out of the copies, where the next part would take them for its own.
 keep_reports() {

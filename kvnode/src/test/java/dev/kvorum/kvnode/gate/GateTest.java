@@ -96,15 +96,18 @@ class GateTest {
       run(1, ".ci/run");
       assertSays("no test of unit has run");
     }
+    write("unit.txt", REPORTS.formatted("<testcase name=\"a\">"));
+    write(".ci/parts/java-tests.txt", "unit  .  gate  Any*,!Other,OneTest#works\n");
+    run(1, ".ci/run unit");
+    assertSays("OneTest has not run");
   }
 
   @Test
   void anInterruptedRunEndsTheProcessesOfItsPart() throws Exception {
-    write("first.txt", "sleep 200 & echo $! >\"$root/../pid\"; kill $$; wait");
+    write("first.txt", "sleep 200 & echo $! >\"$root/../pid\"; sleep 1; kill $$; wait");
     assertEquals(List.of("first"), run(130, ".ci/run"));
     assertSays("== interrupted");
-    long pid = Long.parseLong(Files.readString(folder.resolve("pid")).strip());
-    assertFalse(ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isPresent());
+    run(1, "ps -o stat= -p $(cat ../pid) | grep -v Z");
   }
 
   @Test

@@ -42,7 +42,6 @@ class ChaosJobTest {
 
   @Test
   @Order(1)
-  @Tag("gate")
   void nothingIsLostUnderAKillEveryTenSeconds(TestCluster cluster) throws IOException {
     cluster.apply("{}");
     cluster.awaitSettled();

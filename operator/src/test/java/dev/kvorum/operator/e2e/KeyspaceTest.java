@@ -37,7 +37,6 @@ class KeyspaceTest {
   @TempDir private Path directory;
 
   @Test
-  @Tag("gate")
   void aKeyspaceThatWasDroppedByMistakeComesBack(TestCluster cluster) throws Exception {
     cluster.apply("{}");
     cluster.awaitSettled();

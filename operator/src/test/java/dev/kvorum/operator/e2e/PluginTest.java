@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code kubectl kv} with a closed cluster, and after its loss. */
 @OnKubernetes
 @Tag("security")
-@Tag("gate")
 class PluginTest {
 
   private static final Path BIN = Path.of("../kvnode/bin").toAbsolutePath();

@@ -30,7 +30,6 @@ class ReadyTest {
 
   @Test
   @Order(1)
-  @Tag("gate")
   void threeNodesServeSoonAndAllIsSmall(TestCluster cluster) throws Exception {
     long begun = System.nanoTime();
     cluster.applyAnew("{}");

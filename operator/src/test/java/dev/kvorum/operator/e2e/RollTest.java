@@ -21,7 +21,6 @@ class RollTest {
   private static final int KEYS = 20;
 
   @Test
-  @Tag("gate")
   void anotherImageIsUnseenByClientsThoughTheOperatorLosesItsLeader(TestCluster cluster) {
     List<String> images =
         List.of(cluster.settings().otherNodeImage(), cluster.settings().nodeImage());

@@ -21,7 +21,6 @@ class ScaleTest {
 
   @Test
   @Order(1)
-  @Tag("gate")
   void nodesComeAndGoUnseenByClients(TestCluster cluster) {
     cluster.apply("{}");
     cluster.awaitSettled();

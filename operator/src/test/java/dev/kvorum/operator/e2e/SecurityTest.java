@@ -27,7 +27,6 @@ class SecurityTest {
   @TempDir Path scratch;
 
   @Test
-  @Tag("gate")
   void runningClusterIsClosedUnseenByItsUsers(TestCluster cluster) throws Exception {
     cluster.apply("{}");
     cluster.awaitSettled();

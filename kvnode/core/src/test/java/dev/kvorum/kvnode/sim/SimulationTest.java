@@ -256,10 +256,10 @@ class SimulationTest {
     System.out.printf("%s: %d seeds from %d on%n", kind, seeds.size(), seeds.getFirst());
     RunTotals runTotals =
         SeedRunner.run(0, seeds.size(), time, i -> Scenario.of(kind, seeds.get((int) i), seconds));
-    if (seeds.size() >= 10) {
+    if (runTotals.seeds() >= 10) {
       assertHappened(CHANGES.getOrDefault(kind, List.of()), runTotals);
     }
-    if (seeds.size() >= 200) {
+    if (runTotals.seeds() >= 200) {
       assertHappened(RARE_CHANGES.getOrDefault(kind, List.of()), runTotals);
     }
   }

@@ -28,6 +28,7 @@ run_parts() { # run_parts FOLDER-OF-LOGS ARGUMENT...
   shift
   read_arguments "$@"
   use_jdk_25
+  has mvn || fail 'Maven is needed: put mvn on the PATH'
   leave_out_impossible_parts
   prepare_folders
   trap finish EXIT
@@ -60,10 +61,12 @@ leave_out_impossible_parts() {
   done
   [ -z "$results" ] || [ -n "$allow_skips" ] || fail "this machine can't run all parts; --allow-skips leaves these out:"$'\n'"${results//LEFT OUT:/ }"
   planned=$possible
+  [ -n "$planned" ] || fail "this machine can run none of the parts:"$'\n'"$results"
 }
 
 prepare_folders() {
   git rev-parse --quiet --verify HEAD >/dev/null || fail 'a git checkout is needed'
+  [ "$(git rev-parse --is-shallow-repository)" = false ] || fail "tests read earlier releases from git's history: run 'git fetch --unshallow'"
   mkdir -p "$root/target"
   if command -v flock >/dev/null; then
     exec 9>"$logs.lock"
@@ -72,6 +75,7 @@ prepare_folders() {
   rm -rf "$logs"
   mkdir "$logs"
   scratch=$(mktemp -d)
+  trap 'rm -rf "$scratch"' EXIT
   failed='' running=''
   # A private index notes the checkout as it is now, so all copies of this run are equal.
   GIT_INDEX_FILE=$scratch/index git read-tree HEAD
@@ -93,7 +97,8 @@ run_part() {
   local part=$1 since=$SECONDS result=passed
   printf '\n== %s (at %d s)\n' "$part" "$SECONDS"
   set -m
-  (call_part 2>&1 | tee "$logs/$part.log") </dev/null 9>&- &
+  # tee outlives a TERM, so that the part's processes can still print while they clean up.
+  (call_part > >(trap '' TERM; exec tee "$logs/$part.log") 2>&1) </dev/null 9>&- &
   running=$!
   set +m
   wait "$running" || { result=FAILED; failed+=" $part"; }
@@ -139,7 +144,7 @@ keep_reports() {
 
 finish() {
   local outcome=$?
-  trap '' INT TERM HUP
+  trap '' INT TERM HUP PIPE
   set +e # a failure of the summary must not change the exit code, or keep Kubernetes running
   end_processes
   stop_kubernetes
@@ -158,9 +163,10 @@ summarize() {
   for part in $failed; do
     printf '\n== how %s failed; %s has the whole output\n' "$part" "${logs#"$root"/}/$part.log"
     tail -n 30 "$logs/$part.log" | cut -c -300
-    .ci/reports "$logs/$part" | awk '!/^skipped/' | cut -c -600
+    .ci/reports "$logs/$part" | awk '!/^skipped/ && ++count <= 30' | cut -c -600
   done
   case $1 in 0) printf '\n== passed' ;; 130) printf '\n== interrupted' ;; *) printf '\n== FAILED' ;; esac
   printf ' after %d s\n%s' "$SECONDS" "$results"
+  for part in $planned; do [[ $results == *"s: $part"$'\n'* ]] || echo "NOT FINISHED: $part"; done
   [ -z "$failed" ] || echo "To repeat what failed: $script$failed"
 }

@@ -107,7 +107,16 @@ class GateTest {
     write("first.txt", "sleep 200 & echo $! >\"$root/../pid\"; sleep 1; kill $$; wait");
     assertEquals(List.of("first"), run(130, ".ci/run"));
     assertSays("== interrupted");
+    assertSays("NOT FINISHED: unit");
     run(1, "ps -o stat= -p $(cat ../pid) | grep -v Z");
+  }
+
+  @Test
+  @Timeout(100)
+  void aProcessThatAPartLeavesBehindIsEnded() throws Exception {
+    write("first.txt", "sleep 200 & echo the last line");
+    run(0, ".ci/run first");
+    assertEquals("the last line\n", Files.readString(checkout.resolve("target/ci/first.log")));
   }
 
   @Test

@@ -3,25 +3,30 @@ package dev.kvorum.kvnode.shard.route;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Predicate;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * A shard's only replica needs no other node to serve, and so wouldn't notice that it was fenced
- * while its node was away (safety rule D4). So after a start or a pause its requests wait until
- * meta has answered, or for some seconds: it also serves while meta has no majority. Thread-safe.
+ * A majority of a shard's replicas needs no other node to serve. If their nodes were away together,
+ * they wouldn't notice that the shard was fenced meanwhile (safety rule D4). So after a start or a
+ * pause, requests wait until meta has answered, or for some seconds: shards also serve while meta
+ * has no majority. Thread-safe.
  */
 public final class ReturnCheck {
   private static final long PAUSE_NANOS_MIN = Duration.ofSeconds(2).toNanos();
   private static final long WAIT_NANOS_MAX = Duration.ofSeconds(5).toNanos();
+
+  /** Shorter than the default timeout, so that a request with it is late at worst. */
+  private static final long WAIT_NANOS_MAX_WITH_OTHER_VOTERS = Duration.ofSeconds(2).toNanos();
+
   private static final long ATTEMPT_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long RETRY_NANOS = Duration.ofMillis(10).toNanos();
   private final NodeContext node;
 
-  /** Those with a shard whose only voter is here. */
-  private volatile Set<String> keyspaces = Set.of();
+  /** How long requests wait, for each keyspace with a shard that meta could fence unnoticed. */
+  private volatile Map<String, Long> waitNanosMax = Map.of();
 
   private volatile long tickNanos;
   private volatile long returnNanos;
@@ -36,15 +41,38 @@ public final class ReturnCheck {
   }
 
   private void follow(ClusterState state) {
-    List<Long> alone = List.of(node.self());
-    Predicate<ShardDescriptor> votesAlone = shard -> shard.votingNodes().equals(alone);
-    keyspaces =
-        state.shard(ShardDescriptor.META).filter(votesAlone).isPresent()
-            ? Set.of()
-            : state.shards().stream()
-                .filter(votesAlone)
-                .map(ShardDescriptor::keyspace)
-                .collect(Collectors.toSet());
+    List<Long> ofMeta = state.shard(ShardDescriptor.META).orElseThrow().votingNodes();
+    // Leaderless keyspaces promise to serve without other nodes.
+    waitNanosMax =
+        state.shards().stream()
+            .filter(shard -> isAlone(shard) || !state.isLeaderless(shard))
+            .filter(shard -> mayBeFencedUnnoticed(node.self(), shard.votingNodes(), ofMeta))
+            .collect(
+                Collectors.toMap(
+                    ShardDescriptor::keyspace,
+                    shard -> isAlone(shard) ? WAIT_NANOS_MAX : WAIT_NANOS_MAX_WITH_OTHER_VOTERS,
+                    Math::max));
+  }
+
+  private static boolean isAlone(ShardDescriptor shard) {
+    return shard.voters().size() == 1;
+  }
+
+  /**
+   * Whether a majority of a shard's voters, with this node among them, can be away while meta still
+   * has its majority. With five nodes, two of a shard's three voters can, as meta needs only the
+   * three other nodes. With three nodes they can't, so no request waits there.
+   */
+  static boolean mayBeFencedUnnoticed(long self, List<Long> voters, List<Long> ofMeta) {
+    long awayOfMeta =
+        voters.stream()
+            .sorted(
+                Comparator.<Long, Boolean>comparing(voter -> voter != self)
+                    .thenComparing(ofMeta::contains))
+            .limit(voters.size() / 2 + 1)
+            .filter(ofMeta::contains)
+            .count();
+    return voters.contains(self) && ofMeta.size() - awayOfMeta > ofMeta.size() / 2;
   }
 
   public void tick(long now) {
@@ -56,8 +84,10 @@ public final class ReturnCheck {
 
   /** Returns false if the deadline comes first. */
   public boolean await(String keyspace, long deadlineNanos) {
-    while (keyspaces.contains(keyspace) && isDue(node.clock().nanos())) {
+    Long waitNanos = waitNanosMax.get(keyspace);
+    while (waitNanos != null && isDue(node.clock().nanos(), waitNanos)) {
       long now = node.clock().nanos();
+      tick(now); // after a pause, a request may run before the next tick
       if (now - deadlineNanos >= 0) {
         return false;
       }
@@ -70,9 +100,8 @@ public final class ReturnCheck {
     return true;
   }
 
-  /** After a pause, a request may run before the next tick. */
-  private boolean isDue(long now) {
+  private boolean isDue(long now, long waitNanos) {
     return now - tickNanos >= PAUSE_NANOS_MIN
-        || confirmedNanos - returnNanos < 0 && now - returnNanos < WAIT_NANOS_MAX;
+        || confirmedNanos - returnNanos < 0 && now - returnNanos < waitNanos;
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.LossCommand;
@@ -13,6 +14,7 @@ import dev.kvorum.kvnode.meta.ShardLoss;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +59,45 @@ class LostShardRulesTest {
     assertEquals(List.of(), answer, "the write has waited until the node ended");
   }
 
+  /** Two of three replicas are a majority, and the three other nodes are that of meta. */
+  @Test
+  void ruleD4_twoNodesThatWereFencedDuringAPauseTakeNoWrite() {
+    var shape = new Scenario.Shape(5, 1, 3, EngineKind.MEMORY);
+    try (var five = DirectedCluster.of(shape, DirectedCluster.ROOMY, DirectedCluster.WAL)) {
+      five.raiseLevel();
+      five.pass(6_000);
+      long shard = five.shard();
+      SimNode leader = five.leader();
+      SimNode follower =
+          five.others(leader).stream()
+              .filter(n -> five.isPlaced(shard, n))
+              .findFirst()
+              .orElseThrow();
+      for (SimNode paused : List.of(leader, follower)) {
+        five.isolate(paused);
+        paused.pause(20_000 * MILLI);
+      }
+      five.mend(leader, follower);
+      five.until(
+          "both are dead",
+          () -> five.map().isDead(leader.id()) && five.map().isDead(follower.id()));
+      five.propose(lossOf(five).fence(0));
+      List<Outcome.OfWrite> answer =
+          five.begin(
+              leader,
+              (store, _) ->
+                  store.write(
+                      ClusterState.DEFAULT_KEYSPACE,
+                      put(0),
+                      leader.clock().nanos() + TIMEOUT_NANOS));
+      five.until("they run again", () -> !leader.paused());
+      five.pass(500);
+      List.of(leader, follower).forEach(five::rejoin);
+      five.until("the leader knows that it was removed", leader::wasRemoved);
+      assertEquals(List.of(), answer, "the write has waited until the node ended");
+    }
+  }
+
   @Test
   void anOnlyReplicaServesWithoutMetaAfterSomeSeconds() {
     cluster.nodes().forEach(cluster::kill);
@@ -82,13 +123,16 @@ class LostShardRulesTest {
 
   private ShardLoss fence() {
     cluster.until("the node is dead", () -> cluster.map().isDead(home.id()));
-    ShardLoss loss =
-        new ShardLoss.Evidence(cluster.map(), _ -> true, _ -> NodeHealth.SOUND, _ -> false)
-            .all()
-            .getFirst();
+    ShardLoss loss = lossOf(cluster);
     cluster.propose(loss.fence(0));
     cluster.until("it is fenced", () -> cluster.map().isFencedNode(home.id()));
     return loss;
+  }
+
+  private static ShardLoss lossOf(DirectedCluster cluster) {
+    return new ShardLoss.Evidence(cluster.map(), _ -> true, _ -> NodeHealth.SOUND, _ -> false)
+        .all()
+        .getFirst();
   }
 
   private List<Outcome.OfWrite> send(SimNode at, Command command) {

@@ -17,6 +17,7 @@ import dev.kvorum.kvnode.shard.machine.ShardState.Frozen;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.LocalShards;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -155,22 +156,32 @@ public final class NodeReporter {
     clusterView = seen;
   }
 
+  /**
+   * The states are read before the dependencies. Otherwise a replica that applies a merge in
+   * between is reported with the merge and without its donor, and meta retires the donor too early.
+   */
   private Map<Long, ReplicaReport> here() {
-    Map<Long, ReplicaReport> here = new TreeMap<>();
-    Set<Long> busy = adopting.get();
-    local.replicas().forEach(replica -> report(replica, busy, List.of(), here));
+    List<ReadReplica> read = new ArrayList<>();
+    local.replicas().forEach(replica -> read.add(new ReadReplica(replica, List.of())));
     local.leaderlessReplicas().stream()
         .filter(RaftReplica::isOnlyMemberWithAllApplied)
-        .forEach(replica -> report(replica, busy, List.of(leaderless(replica)), here));
+        .forEach(replica -> read.add(new ReadReplica(replica, List.of(leaderless(replica)))));
+    Set<Long> busy = adopting.get();
+    Map<Long, ReplicaReport> here = new TreeMap<>();
+    read.forEach(each -> report(each, busy, here));
     return here;
   }
 
-  private void report(
-      RaftReplica replica,
-      Set<Long> busy,
-      List<LeaderlessReport> leaderless,
-      Map<Long, ReplicaReport> here) {
-    Optional<ShardState> state = replica.machine().shardState();
+  private record ReadReplica(
+      RaftReplica replica, List<LeaderlessReport> leaderless, Optional<ShardState> state) {
+    ReadReplica(RaftReplica replica, List<LeaderlessReport> leaderless) {
+      this(replica, leaderless, replica.machine().shardState());
+    }
+  }
+
+  private void report(ReadReplica read, Set<Long> busy, Map<Long, ReplicaReport> here) {
+    RaftReplica replica = read.replica();
+    Optional<ShardState> state = read.state();
     if (state.isPresent()) {
       long bytes = knowDetails.getAsBoolean() ? replica.engineBytes() : 0;
       boolean reportsWrites = meter.reportsWrites();
@@ -185,7 +196,7 @@ public final class NodeReporter {
               state.get().epoch(),
               busy.contains(replica.id()),
               bytes,
-              leaderless,
+              read.leaderless(),
               reportsWrites && isWritten,
               unwritten));
     }

@@ -25,6 +25,7 @@ final class BatchBuilder {
   void stage(WalRequest walRequest) throws IOException {
     switch (walRequest) {
       case WalRequest.Append(WalAppend append) -> append(append);
+      case WalRequest.SetDependency change -> setDependency(change);
       case WalRequest.DeleteLog(long replica, Runnable _) -> {
         List<Long> buried = List.of(replica);
         replicaLogs.addTombstones(buried, buffer.tombstones(buried));
@@ -37,7 +38,7 @@ final class BatchBuilder {
     switch (walRequest) {
       case WalRequest.Append(WalAppend append) ->
           replicaLogs.find(append.replica()).ifPresent(ReplicaLog::written);
-      case WalRequest.DeleteLog _ -> {}
+      case WalRequest.SetDependency _, WalRequest.DeleteLog _ -> {}
     }
   }
 
@@ -58,6 +59,19 @@ final class BatchBuilder {
     }
   }
 
+  /** Writes the replica's base again. The replica may have been deleted since the request. */
+  private void setDependency(WalRequest.SetDependency change) throws IOException {
+    if (!replicaLogs.isDeleted(change.replica())) {
+      ReplicaLog log = replicaLogs.find(change.replica()).orElseThrow();
+      LogBase base = log.base().orElseThrow().value();
+      Invariant.check(
+          RecordBuffer.bytesOf(base, change.dependency()) <= change.bytes(),
+          "the batch has room for the base");
+      log.setDependency(change.dependency());
+      base(log, base);
+    }
+  }
+
   private void base(ReplicaLog log, LogBase logBase) throws IOException {
     LogPosition logPosition = logBase.position();
     long before = log.baseIndex();
@@ -68,7 +82,8 @@ final class BatchBuilder {
         term.isPresent() && term.getAsLong() == logPosition.term()
             ? EntriesAfterBase.KEPT
             : EntriesAfterBase.DROPPED;
-    log.rebase(logBase, suffixPolicy, buffer.base(log.replica(), logBase, suffixPolicy));
+    log.rebase(
+        logBase, suffixPolicy, buffer.base(log.replica(), logBase, suffixPolicy, log.dependency()));
   }
 
   private void hardState(ReplicaLog log, HardState next) throws IOException {

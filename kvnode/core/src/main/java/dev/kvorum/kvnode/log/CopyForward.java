@@ -79,7 +79,7 @@ final class CopyForward {
   private void planReplica(ReplicaLog log, Segment oldest) throws IOException {
     if (log.base().isPresent() && log.base().get().place().segment() == oldest) {
       LogBase logBase = log.base().get().value();
-      add(RecordBuffer.bytesOf(logBase), () -> rebase(log, logBase));
+      add(RecordBuffer.bytesOf(logBase, log.dependency()), () -> rebase(log, logBase));
     }
     if (log.hardState().isPresent() && log.hardState().get().place().segment() == oldest) {
       add(RecordBuffer.HARD_STATE_BYTES, () -> vote(log));
@@ -109,7 +109,8 @@ final class CopyForward {
   }
 
   private Runnable rebase(ReplicaLog log, LogBase logBase) throws IOException {
-    RecordLocation recordLocation = buffer.base(log.replica(), logBase, EntriesAfterBase.KEPT);
+    RecordLocation recordLocation =
+        buffer.base(log.replica(), logBase, EntriesAfterBase.KEPT, log.dependency());
     return () -> log.rebase(logBase, EntriesAfterBase.KEPT, recordLocation);
   }
 

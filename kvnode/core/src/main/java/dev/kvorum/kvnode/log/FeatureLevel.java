@@ -149,6 +149,12 @@ public final class FeatureLevel {
   /** Nodes that know it tell who uses them, whichever level the cluster uses. */
   public static final int USAGE = 5;
 
+  /**
+   * From this level on, no node can return to a version that doesn't record each {@link
+   * Dependency}. This version records them at every level.
+   */
+  public static final int DEPENDENCIES = 6;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 6;
 

@@ -9,6 +9,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Collects the records of a batch for a segment in one direct buffer, which every batch reuses.
@@ -31,6 +32,9 @@ final class RecordBuffer {
   static final int MARK_BYTES = FrameCrc.FRAME_BYTES + Long.BYTES;
   static final int HARD_STATE_BYTES = FrameCrc.FRAME_BYTES + 3 * Long.BYTES;
 
+  /** Follows the base of a replica that has a {@link Dependency}. Versions before 0.6.0 skip it. */
+  static final int DEPENDENCY_BYTES = 3 * Long.BYTES;
+
   private static final int BASE_FIXED_BYTES =
       FrameCrc.FRAME_BYTES + 1 + 5 * Long.BYTES + 2 * Integer.BYTES + Short.BYTES;
 
@@ -46,6 +50,10 @@ final class RecordBuffer {
 
   RecordBuffer(int bytes) {
     allocate(bytes);
+  }
+
+  static int bytesOf(LogBase logBase, Optional<Dependency> dependency) {
+    return bytesOf(logBase) + (dependency.isPresent() ? DEPENDENCY_BYTES : 0);
   }
 
   static int bytesOf(LogBase logBase) {
@@ -79,9 +87,10 @@ final class RecordBuffer {
     return close();
   }
 
-  RecordLocation base(long replica, LogBase logBase, EntriesAfterBase suffixPolicy)
+  RecordLocation base(
+      long replica, LogBase logBase, EntriesAfterBase suffixPolicy, Optional<Dependency> dependency)
       throws IOException {
-    open(RecordType.BASE, bytesOf(logBase));
+    open(RecordType.BASE, bytesOf(logBase, dependency));
     buffer.putLong(replica).put(suffixPolicy.code());
     buffer
         .putLong(logBase.shard())
@@ -92,6 +101,8 @@ final class RecordBuffer {
     ids(logBase.membership().learners());
     byte[] state = logBase.stateCode().getBytes(StandardCharsets.UTF_8);
     buffer.putShort((short) state.length).put(state);
+    dependency.ifPresent(
+        on -> buffer.putLong(on.source()).putLong(on.sourceIndex()).putLong(on.ownIndex()));
     return close();
   }
 

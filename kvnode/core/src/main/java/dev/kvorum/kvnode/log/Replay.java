@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Replays records at a start: each one changes the index as it did when it was written. */
 final class Replay {
@@ -53,7 +54,12 @@ final class Replay {
     byte[] code = new byte[Short.toUnsignedInt(payload.getShort())];
     payload.get(code);
     LogBase.State state = LogBase.stateOf(new String(code, StandardCharsets.UTF_8));
-    log.rebase(new LogBase(shard, logPosition, membership, state), suffixPolicy, recordLocation);
+    var base = new LogBase(shard, logPosition, membership, state);
+    log.rebase(base, suffixPolicy, recordLocation);
+    log.setDependency(
+        payload.hasRemaining()
+            ? Optional.of(new Dependency(payload.getLong(), payload.getLong(), payload.getLong()))
+            : base.parent().map(Dependency::onParent));
   }
 
   private void hardState(ByteBuffer payload, RecordLocation recordLocation) {

@@ -22,6 +22,9 @@ final class ReplicaLog {
   private Optional<RecordedValue<LogBase>> base = Optional.empty();
   private Optional<RecordedValue<HardState>> hardState = Optional.empty();
 
+  /** The dependency is a part of the base's record, and each new base repeats it. */
+  private Optional<Dependency> dependency = Optional.empty();
+
   /**
    * In the order of their entries. The segments may be in another order, because copies are in
    * newer segments than the entries after them.
@@ -45,6 +48,14 @@ final class ReplicaLog {
 
   Optional<RecordedValue<HardState>> hardState() {
     return hardState;
+  }
+
+  Optional<Dependency> dependency() {
+    return dependency;
+  }
+
+  void setDependency(Optional<Dependency> next) {
+    dependency = next;
   }
 
   HardState currentHardState() {

@@ -7,8 +7,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -108,6 +110,15 @@ public final class Wal implements Closeable {
         .toList();
   }
 
+  /** The recovered dependencies, by the replica that has one. Call it like {@link #recovered}. */
+  public Map<Long, Dependency> dependencies() {
+    Map<Long, Dependency> found = new TreeMap<>();
+    replicaLogs
+        .all()
+        .forEach(log -> log.dependency().ifPresent(on -> found.put(log.replica(), on)));
+    return found;
+  }
+
   /**
    * The state of one replica's log as a start would recover it now, except for its membership
    * entries: {@link #withMemberships} adds them. The replica must append nothing any more.
@@ -166,6 +177,15 @@ public final class Wal implements Closeable {
    */
   public void append(WalAppend append) {
     put(new WalRequest.Append(append));
+  }
+
+  /**
+   * Records the dependency of a replica that is in the log, or removes it. The record outlasts all
+   * later changes of the replica's base. Calls {@code done} as in {@link WalAppend} when the change
+   * is durable.
+   */
+  public void setDependency(long replica, Optional<Dependency> dependency, Runnable done) {
+    put(new WalRequest.SetDependency(replica, dependency, done));
   }
 
   /**

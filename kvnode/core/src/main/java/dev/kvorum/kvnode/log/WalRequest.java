@@ -1,9 +1,11 @@
 package dev.kvorum.kvnode.log;
 
+import java.util.Optional;
+
 /** A request in the writer's queue. */
 sealed interface WalRequest {
 
-  /** The size of its records. */
+  /** The size of its records, or a little more. */
   int bytes();
 
   /** Whether it is forced before {@code done} with any {@link SyncPolicy} (safety rule 12). */
@@ -16,7 +18,11 @@ sealed interface WalRequest {
 
     @Override
     public int bytes() {
-      int base = append.base().map(RecordBuffer::bytesOf).orElse(0);
+      int base =
+          append
+              .base()
+              .map(next -> RecordBuffer.bytesOf(next) + RecordBuffer.DEPENDENCY_BYTES)
+              .orElse(0);
       int state = append.hardState().isPresent() ? RecordBuffer.HARD_STATE_BYTES : 0;
       return Math.addExact(base + state, EntryChunks.bytes(append.entries()));
     }
@@ -29,6 +35,24 @@ sealed interface WalRequest {
     @Override
     public Runnable done() {
       return append.done();
+    }
+  }
+
+  /** Records or removes the dependency of a replica. */
+  record SetDependency(long replica, Optional<Dependency> dependency, Runnable done)
+      implements WalRequest {
+
+    /** Only the writer knows the base. This is enough for one with a hundred members. */
+    private static final int BASE_BYTES_MAX = 1 << 10;
+
+    @Override
+    public int bytes() {
+      return BASE_BYTES_MAX;
+    }
+
+    @Override
+    public boolean mustBeForced() {
+      return true;
     }
   }
 

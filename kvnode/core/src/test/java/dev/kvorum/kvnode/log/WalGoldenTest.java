@@ -68,6 +68,18 @@ class WalGoldenTest {
     check("header.hex", new SegmentHeader(2, 3, 4, 1024).encode().array());
   }
 
+  /** Older versions read the same base, and skip the bytes after it. */
+  @Test
+  void aDependencyFollowsItsBase() throws IOException {
+    var disk = new SimDisk(1);
+    Wal wal = Wal.open(disk, WalOptions.DEFAULTS.withSegmentBytes(4096).withSpareSegments(0));
+    wal.append(Appends.begin(8, NOTHING));
+    wal.setDependency(8, Optional.of(new Dependency(0x11, 0x22, 0x33)), NOTHING);
+    Appends.drain(wal);
+    byte[] segment = disk.bytes(Segment.pathOf(1));
+    check("dependency.hex", Arrays.copyOf(segment, (int) end(segment)));
+  }
+
   @Test
   void theCommittedSegmentIsRead() throws IOException {
     assertIsRead("segment.hex", 1);

@@ -20,6 +20,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -217,6 +219,29 @@ class WalTurnoverTest {
     return disk.list(Wal.DIRECTORY).stream()
         .filter(name -> name.endsWith(Wal.SEGMENT_SUFFIX))
         .count();
+  }
+
+  @Test
+  void aDependencyOutlastsNewBasesAndItsSegmentUntilItIsRemoved() throws IOException {
+    var dependency = new Dependency(BUSY, 20, 5);
+    wal.append(begin(IDLE, NOTHING));
+    wal.setDependency(IDLE, Optional.of(dependency), NOTHING);
+    wal.append(rebase(IDLE, base(9, 1), NOTHING));
+    wal.append(entries(IDLE, commands(10, 2, 1, 10), NOTHING));
+    write(100);
+    compact();
+    drain(wal);
+    assertFalse(disk.list("wal").contains(Segment.pathOf(1).substring("wal/".length())));
+    disk.crash();
+    wal = Wal.open(disk, SMALL);
+    assertEquals(Map.of(IDLE, dependency), wal.dependencies());
+
+    wal.setDependency(IDLE, Optional.empty(), NOTHING);
+    drain(wal);
+    disk.crash();
+    wal = Wal.open(disk, SMALL);
+    assertEquals(Map.of(), wal.dependencies());
+    assertEquals(2, wal.read(IDLE, 10, Long.MAX_VALUE).size());
   }
 
   private void write(int count) {

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 final class HostingPlanner {
 
   /** What splits and merges have left between the replicas of the node. */
-  interface Dependencies {
+  interface Lineage {
     boolean isNeeded(long replica);
 
     /** Empty until a replica that depends on this one has been prepared. */
@@ -51,7 +51,7 @@ final class HostingPlanner {
 
   private final ClusterState map;
   private final HostedReplicas replicas;
-  private final Dependencies dependencies;
+  private final Lineage lineage;
 
   /** Then the node sets its data aside, which may have the last copy of a fenced shard. */
   private final boolean isGivenUp;
@@ -59,10 +59,10 @@ final class HostingPlanner {
   /** The shards of the replicas that the map has on this node. */
   private final Map<Long, ShardDescriptor> placed = new LinkedHashMap<>();
 
-  HostingPlanner(long self, ClusterState map, HostedReplicas replicas, Dependencies dependencies) {
+  HostingPlanner(long self, ClusterState map, HostedReplicas replicas, Lineage lineage) {
     this.map = map;
     this.replicas = replicas;
-    this.dependencies = dependencies;
+    this.lineage = lineage;
     isGivenUp = map.isFencedNode(self);
     for (ShardDescriptor shard : map.shards()) {
       shard.replicas().stream()
@@ -79,8 +79,8 @@ final class HostingPlanner {
     replicas.all().stream()
         .filter(each -> each.phase() instanceof Deleted deleted && deleted.hasLeftFiles())
         .forEach(each -> steps.add(new Step(Action.DELETE_FILES, each.id())));
-    // No data replica is started or removed before all engines are open. Only its engine knows that
-    // a replica still copies keys from another one, which would otherwise delete them.
+    // No data replica is started or removed before all engines are open. After version 0.5.0 has
+    // run, only its engine knows that a replica still copies keys from another one.
     Optional<Long> closed =
         placed.keySet().stream().filter(id -> replicas.phase(id) instanceof Recovered).findFirst();
     closed
@@ -111,14 +111,14 @@ final class HostingPlanner {
       return Optional.of(placed.get(replica));
     }
     long shard = replicas.get(replica).shard();
-    Optional<Keyspace> former = dependencies.keyspaceOfDependent(replica).flatMap(map::keyspace);
+    Optional<Keyspace> former = lineage.keyspaceOfDependent(replica).flatMap(map::keyspace);
     return map.shard(shard)
         .or(() -> former.map(found -> ShardDescriptor.retired(shard, found.name())));
   }
 
   private Stream<Step> forDropped(Set<Step> tried) {
     Stream<Step> children =
-        dependencies.pendingChildIds().stream()
+        lineage.pendingChildIds().stream()
             .filter(this::isDropped)
             .map(id -> new Step(Action.FORGET_CHILD, id));
     Stream<Step> running =
@@ -143,9 +143,7 @@ final class HostingPlanner {
 
   private Step unlessNeeded(Action action, long replica, Set<Step> tried) {
     var keep = new Step(Action.KEEP, replica);
-    return tried.contains(keep) || dependencies.isNeeded(replica)
-        ? keep
-        : new Step(action, replica);
+    return tried.contains(keep) || lineage.isNeeded(replica) ? keep : new Step(action, replica);
   }
 
   private boolean isDropped(long replica) {

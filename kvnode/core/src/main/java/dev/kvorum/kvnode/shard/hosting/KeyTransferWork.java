@@ -9,8 +9,10 @@ import dev.kvorum.kvnode.shard.machine.EngineKeys;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
 import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.replica.DamageReports;
 import dev.kvorum.kvnode.shard.replica.MovedBytes;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -31,9 +33,6 @@ import java.util.stream.Collectors;
  */
 final class KeyTransferWork {
 
-  /** Bytes read in one slice: some milliseconds of work. */
-  private static final long SLICE_BYTES = 256 << 10;
-
   /**
    * Replicas that work at a time, so that the slice of one is read while that of another is
    * applied.
@@ -46,6 +45,9 @@ final class KeyTransferWork {
   private static final long CHECK_INTERVAL_NANOS = 100_000_000;
 
   private final LocalLineage lineage;
+  private final Dependencies dependencies;
+  private final DamageReports damage;
+  private final int sliceBytes;
   private final BackgroundQueues background;
   private final MovedBytes copiedBytes;
   private final DiskSpaceMonitor space;
@@ -61,30 +63,24 @@ final class KeyTransferWork {
   private volatile boolean hasWaiting;
   private long nextCheckNanos;
 
-  /**
-   * @param copiedBytes counts the bytes that are taken over
-   */
-  KeyTransferWork(
-      LocalLineage lineage,
-      BackgroundQueues background,
-      MovedBytes copiedBytes,
-      DiskSpaceMonitor space,
-      Clock clock) {
+  KeyTransferWork(LocalLineage lineage, Dependencies dependencies, ReplicaContext context) {
     this.lineage = lineage;
-    this.background = background;
-    this.copiedBytes = copiedBytes;
-    this.space = space;
-    this.clock = clock;
+    this.dependencies = dependencies;
+    damage = context.damage();
+    sliceBytes = context.limits().sliceBytes();
+    background = context.background();
+    copiedBytes = context.movedBytes();
+    space = context.wal().space();
+    clock = context.clock();
     nextCheckNanos = clock.nanos();
   }
 
-  /** Called at every tick. Returns whether a replica has become independent. */
-  boolean tick(long now) {
+  /** Called at every tick. */
+  void tick(long now) {
     underWay.removeIf(RaftReplica::hasEnded); // it may have dropped the slice
-    boolean ended = false;
     if (now - nextCheckNanos >= 0) {
       nextCheckNanos = now + CHECK_INTERVAL_NANOS;
-      ended = findDueReplicas();
+      findDueReplicas();
     }
     while (underWay.size() < REPLICAS_MAX && !due.isEmpty()) {
       LocalReplica next = due.removeFirst();
@@ -95,18 +91,14 @@ final class KeyTransferWork {
     }
     hasWaiting =
         due.stream().anyMatch(each -> !underWay.contains(each.raftReplica().orElseThrow()));
-    return ended;
   }
 
-  private boolean findDueReplicas() {
-    boolean ended = false;
+  private void findDueReplicas() {
     due.clear();
     for (LocalReplica localReplica : lineage.replicas()) {
       if (localReplica.opened().isPresent()
           && localReplica.raftReplica().orElseThrow().isEngineFree()) {
-        ended |=
-            lineage.dependsOnAnother(localReplica)
-                && settle(localReplica, localReplica.raftReplica().orElseThrow());
+        settle(localReplica, localReplica.raftReplica().orElseThrow());
         if (hasSlices(localReplica)) {
           due.add(localReplica);
         }
@@ -117,18 +109,29 @@ final class KeyTransferWork {
         .retainAll(due.stream().map(LocalReplica::replica).collect(Collectors.toSet()));
     due.sort(
         Comparator.comparingLong(each -> begunNanos.getOrDefault(each.replica(), Long.MIN_VALUE)));
-    return ended;
   }
 
-  /** Returns whether the replica is independent from now on. */
-  private boolean settle(LocalReplica localReplica, RaftReplica replica) {
-    if (replica.beginsInParent() || !localReplica.engine().isTransferring()) {
+  /** Makes the copied keys durable, and then removes the record that their source is needed. */
+  private void settle(LocalReplica localReplica, RaftReplica replica) {
+    TransferringEngine engine = localReplica.engine();
+    boolean needsSource = engine.sourceReplica().isPresent();
+    if (replica.beginsInParent() || needsSource && !engine.isTransferring()) {
       replica.checkpoint();
+    } else if (!needsSource && lineage.dependsOnAnother(localReplica)) {
+      replica.execute(() -> removeDependencyIfMet(localReplica));
     }
-    if (!replica.beginsInParent()) {
-      lineage.becomeIndependent(localReplica.replica());
-    }
-    return !lineage.dependsOnAnother(localReplica);
+  }
+
+  /**
+   * Runs in a turn of the replica. An engine that has yet to apply its merge, perhaps again after a
+   * crash, doesn't know of the donor that it will need.
+   */
+  private void removeDependencyIfMet(LocalReplica localReplica) {
+    TransferringEngine engine = localReplica.engine();
+    dependencies
+        .of(localReplica.replica())
+        .filter(on -> engine.appliedIndex() >= on.ownIndex() && engine.sourceReplica().isEmpty())
+        .ifPresent(_ -> dependencies.remove(localReplica.replica()));
   }
 
   private boolean hasSlices(LocalReplica localReplica) {
@@ -136,9 +139,7 @@ final class KeyTransferWork {
   }
 
   private boolean mayBeSwept(LocalReplica localReplica) {
-    return localReplica.engine().sweeper().isDue()
-        && !lineage.isNeeded(localReplica.replica())
-        && !lineage.mayBeNeededUnseen(localReplica);
+    return localReplica.engine().sweeper().isDue() && !lineage.isNeeded(localReplica.replica());
   }
 
   /**
@@ -156,13 +157,13 @@ final class KeyTransferWork {
       inBackground(
           localReplica,
           run,
-          () -> engine.next(SLICE_BYTES),
+          () -> engine.next(sliceBytes),
           slice -> copy(replica.shard(), engine, slice));
     } else if (replica.isEngineFree() && mayBeSwept(localReplica)) {
       inBackground(
           localReplica,
           run,
-          () -> engine.sweeper().next(() -> foreign(localReplica), SLICE_BYTES),
+          () -> engine.sweeper().next(() -> foreign(localReplica), sliceBytes),
           slice -> sweep(localReplica, slice));
     } else {
       underWay.remove(replica);
@@ -215,19 +216,24 @@ final class KeyTransferWork {
                       replica.execute(
                           () -> apply(localReplica, run.slices() + 1, () -> apply.test(found))),
                   () -> underWay.remove(replica));
-          background.rest(SLICE_BYTES, run.applyNanos() + clock.nanos() - begun);
+          background.rest(sliceBytes, run.applyNanos() + clock.nanos() - begun);
         });
   }
 
-  /** Returns nothing if the replica has left this node meanwhile, or an engine is damaged. */
-  private static Optional<TransferSlice> find(Search search, RaftReplica replica) {
+  /**
+   * Returns nothing if the replica has left this node meanwhile, or an engine is damaged. Damage in
+   * the source's engine counts for this replica too. The source can't be repaired until this
+   * replica has its keys, so this replica has to get them from its leader.
+   */
+  private Optional<TransferSlice> find(Search search, RaftReplica replica) {
     try {
       return search.find();
     } catch (EngineException e) {
-      if (replica.hasEnded() || e.isDamage()) {
-        return Optional.empty();
+      if (!replica.hasEnded()) {
+        e.throwUnlessDamage();
+        damage.readFailed(replica.id(), e);
       }
-      throw e;
+      return Optional.empty();
     }
   }
 

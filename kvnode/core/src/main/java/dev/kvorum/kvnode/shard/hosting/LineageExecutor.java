@@ -2,10 +2,10 @@ package dev.kvorum.kvnode.shard.hosting;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
-import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.transfer.KeyTransfer;
 import dev.kvorum.kvnode.engine.transfer.SourceEngine;
 import dev.kvorum.kvnode.engine.transfer.TransferringEngine;
+import dev.kvorum.kvnode.log.Dependency;
 import dev.kvorum.kvnode.log.LogBase;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.raft.LogPosition;
@@ -19,16 +19,18 @@ import dev.kvorum.kvnode.shard.machine.ShardCommand;
 import dev.kvorum.kvnode.shard.machine.ShardLineage;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
-import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Changes the engines of a node as splits, merges and {@link OriginPlanner} demand.
  *
  * @param review checks again which replicas may be opened or removed now
  */
-record LineageExecutor(LocalLineage lineage, EventLog events, Runnable review)
+record LineageExecutor(
+    LocalLineage lineage, Dependencies dependencies, ReplicaContext context, Runnable review)
     implements ShardLineage {
   /**
    * Prepares an engine that may depend on another one's. Returns nothing if that isn't ready yet.
@@ -61,56 +63,68 @@ record LineageExecutor(LocalLineage lineage, EventLog events, Runnable review)
     return switch (OriginPlanner.next(content, source, ancestry)) {
       case OPEN -> Optional.of(independent);
       case OPEN_WITHOUT_STATE -> Optional.of(new Origin.WithoutState());
-      case RESUME_TRANSFER -> other.map(ready -> resume(local.engine(), ready));
+      case RESUME_TRANSFER -> other.map(ready -> resume(local, ready));
       case BEGIN_IN_PARENT -> ancestry.split().map(split -> prepareChild(local, split));
       case WAIT -> Optional.empty();
-      case REPORT_DAMAGE ->
-          throw new EngineException(
-              EngineException.Reason.DAMAGED,
-              "replica %d, from which it takes over keys, has lost them"
-                  .formatted(from.orElseThrow().replica()));
+      case REPORT_DAMAGE -> throw CheckedSource.keysAreLost(from.orElseThrow().replica());
     };
   }
 
-  /** Others may have waited for this replica. */
-  void opened(LocalReplica opened) {
-    lineage.opened(opened);
-    lineage
-        .lastSplitIndex(opened.replica())
-        .ifPresent(opened.raftReplica().orElseThrow()::knowCommitted);
+  /**
+   * Lets a replica run. Its children are expected first, because in its first turn it could sweep
+   * their keys or take a snapshot. Afterwards, other replicas may have waited for it.
+   */
+  void run(LocalReplica opened, Consumer<RaftReplica> register) {
+    RaftReplica replica = opened.raftReplica().orElseThrow();
     lineage.expectChildren(opened);
+    dependencies.write(opened.replica());
+    register.accept(replica);
+    lineage.opened(opened);
+    dependencies.lastSourceIndex(opened.replica()).ifPresent(replica::knowCommitted);
     review.run();
   }
 
-  private static Origin resume(TransferringEngine engine, LocalReplica source) {
+  private Origin resume(LocalReplica local, LocalReplica source) {
+    TransferringEngine engine = local.engine();
     if (engine.awaitsSource()) { // not after an attempt that found no room
       byte[] range = engine.transfer().orElseThrow().range();
-      engine.resume(source(source, WireBuffer.hashes(WireBuffer.in(range))));
+      Engine from = checked(local, source, local.dependencyOfEngine().orElseThrow());
+      engine.resume(source(from, WireBuffer.hashes(WireBuffer.in(range))));
     }
     return new Origin.NewMember();
   }
 
-  private Origin prepareChild(LocalReplica localReplica, Ancestry.Split split) {
+  private Origin prepareChild(LocalReplica child, Ancestry.Split split) {
     ChildOrigin childOrigin = split.origin();
-    LocalReplica parent = split.parent();
     HashRange range = childOrigin.child().range();
-    lineage.change(localReplica.replica(), known -> known.begunIn(parent.replica()));
-    localReplica
+    Engine parent = checked(child, split.parent(), Dependency.onParent(split.inParent()));
+    child
         .engine()
         .begin(
-            childOrigin.firstBatch(LogPosition.FOUNDING.index(), parent.engine()),
-            transferFrom(parent, childOrigin.index(), range),
+            childOrigin.firstBatch(LogPosition.FOUNDING.index(), parent),
+            transferFrom(split.parent(), childOrigin.index(), range),
             source(parent, range));
-    return new Origin.SplitChild(
-        new LogBase.Parent(parent.replica(), childOrigin.index()), childOrigin.child().members());
+    return new Origin.SplitChild(split.inParent(), childOrigin.child().members());
+  }
+
+  /** A slow read may reach the source after the copy has ended. That read is simply repeated. */
+  private Engine checked(LocalReplica reader, LocalReplica source, Dependency dependency) {
+    return new CheckedSource(
+        source,
+        dependency,
+        damage -> {
+          if (reader.engine().isTransferring()) {
+            context.damage().stopped(reader.replica(), damage);
+          }
+        });
   }
 
   private static KeyTransfer transferFrom(LocalReplica source, long index, HashRange range) {
     return new KeyTransfer(source.replica(), index, new WireBuffer().hashes(range).done());
   }
 
-  private static SourceEngine source(LocalReplica localReplica, HashRange range) {
-    return new SourceEngine(localReplica.engine(), pair -> EngineKeys.isValueOf(range, pair.key()));
+  private static SourceEngine source(Engine engine, HashRange range) {
+    return new SourceEngine(engine, pair -> EngineKeys.isValueOf(range, pair.key()));
   }
 
   @Override
@@ -136,11 +150,17 @@ record LineageExecutor(LocalLineage lineage, EventLog events, Runnable review)
   public void absorb(ShardCommand.Absorb absorb, Engine target, Batch batch) {
     LocalReplica donor = lineage.ofShard(absorb.donor()).orElseThrow();
     var keyTransfer = transferFrom(donor, absorb.frozenIndex(), absorb.range());
-    ((TransferringEngine) target).begin(batch, keyTransfer, source(donor, absorb.range()));
-    endClaim(target);
+    LocalReplica receiver = lineage.withEngine(target).orElseThrow();
+    var dependency = new Dependency(donor.replica(), absorb.frozenIndex(), batch.appliedIndex());
+    receiver
+        .engine()
+        .begin(batch, keyTransfer, source(checked(receiver, donor, dependency), absorb.range()));
     leaderOf(target)
         .ifPresent(
-            leader -> events.shardMerged(leader.shard(), leader.status().term(), absorb.donor()));
+            leader ->
+                context
+                    .events()
+                    .shardMerged(leader.shard(), leader.status().term(), absorb.donor()));
   }
 
   @Override
@@ -154,8 +174,10 @@ record LineageExecutor(LocalLineage lineage, EventLog events, Runnable review)
       leaderOf(parent)
           .ifPresent(
               leader ->
-                  events.shardSplit(
-                      leader.shard(), leader.status().term(), childOrigin.child().id()));
+                  context
+                      .events()
+                      .shardSplit(
+                          leader.shard(), leader.status().term(), childOrigin.child().id()));
     }
     lineage.withEngine(parent).ifPresent(localReplica -> lineage.expect(childOrigin, localReplica));
     review.run();
@@ -166,19 +188,28 @@ record LineageExecutor(LocalLineage lineage, EventLog events, Runnable review)
     return lineage.withEngine(engine).flatMap(LocalReplica::raftReplica).filter(RaftReplica::leads);
   }
 
+  /**
+   * Nobody reads a donor that has lost its state, and a snapshot gives it the same frozen keys
+   * back. So such a donor may be rebuilt.
+   */
   @Override
   public boolean isNeeded(Engine engine) {
     return lineage
         .withEngine(engine)
-        .filter(localReplica -> lineage.isNeeded(localReplica.replica()))
+        .filter(
+            source ->
+                source.isWithoutState()
+                    ? dependencies.isNeededAsParent(source.replica())
+                    : dependencies.isNeeded(source.replica()))
         .isPresent();
   }
 
   @Override
   public boolean hasPendingChild(Engine parent) {
-    return lineage.pendingChildIds().stream()
-        .flatMap(child -> lineage.ancestry(child).split().stream())
-        .anyMatch(split -> split.parent().engine() == parent);
+    return lineage
+        .withEngine(parent)
+        .filter(source -> dependencies.hasUnrecordedChild(source.replica()))
+        .isPresent();
   }
 
   @Override
@@ -192,12 +223,32 @@ record LineageExecutor(LocalLineage lineage, EventLog events, Runnable review)
   }
 
   @Override
-  public void claim(Engine target, long donor) {
-    lineage.claim(target, donor);
+  public void claim(Engine target, ShardCommand.Absorb absorb, long index) {
+    onDonor(absorb, index).ifPresent(claim -> dependencies.note(replicaWith(target), claim));
+  }
+
+  /** A replica has only one record. So a claim waits until that of an earlier copy is removed. */
+  @Override
+  public boolean recordClaim(Engine target, ShardCommand.Absorb absorb, long index) {
+    long replica = replicaWith(target);
+    dependencies.write(replica);
+    return onDonor(absorb, index)
+        .filter(claim -> dependencies.isDurable(replica, claim))
+        .isPresent();
   }
 
   @Override
   public void endClaim(Engine target) {
-    lineage.endClaim(target);
+    dependencies.withdraw(replicaWith(target));
+  }
+
+  private Optional<Dependency> onDonor(ShardCommand.Absorb absorb, long index) {
+    return lineage
+        .ofShard(absorb.donor())
+        .map(donor -> new Dependency(donor.replica(), absorb.frozenIndex(), index));
+  }
+
+  private long replicaWith(Engine engine) {
+    return lineage.withEngine(engine).orElseThrow().replica();
   }
 }

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.hosting;
 
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.transfer.TransferringEngine;
+import dev.kvorum.kvnode.log.Dependency;
 import dev.kvorum.kvnode.log.LogBase;
 import dev.kvorum.kvnode.log.RecoveredReplica;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -18,7 +19,6 @@ import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,62 +31,56 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The dependencies between the replicas of one node after splits and merges. Nothing of it is
- * stored here: the parent's state records its splits, an engine its key transfer, and the log which
- * replicas begin in another one's engine. A replica is needed
- *
- * <ul>
- *   <li>by the child of its split, from the time when the split is applied until the child's own
- *       files or snapshots hold all of its keys;
- *   <li>by the replica that has absorbed it, likewise.
- * </ul>
- *
- * <p>While a replica is needed, the keys that it has given away are not removed, it is not replaced
- * by a snapshot, and not closed (safety rule 20). It does no I/O, and is thread-safe; replicas are
+ * The replicas of one node as splits and merges connect them: which child is made from which
+ * parent, and which replica may open or has to stop with another one. It tells {@link Dependencies}
+ * what splits, logs and engines show. It never waits for I/O, and is thread-safe; replicas are
  * opened by one task at a time.
  */
-final class LocalLineage implements HostingPlanner.Dependencies {
+final class LocalLineage implements HostingPlanner.Lineage {
 
   private final long self;
   private final LongPredicate hasTombstone;
+  private final Dependencies dependencies;
   private final Map<Long, LocalReplica> byReplica = new ConcurrentHashMap<>();
-
   private final Map<Long, Ancestry> ancestries = new ConcurrentHashMap<>();
 
-  /** Donors that are needed by a merge which is about to be applied, by the target's engine. */
-  private final Map<Engine, Long> claims = new ConcurrentHashMap<>();
-
-  LocalLineage(long self, LongPredicate hasTombstone) {
+  LocalLineage(long self, LongPredicate hasTombstone, Dependencies dependencies) {
     this.self = self;
     this.hasTombstone = hasTombstone;
+    this.dependencies = dependencies;
   }
 
   /** A replica is in the log, and yet to be opened. */
   void recovered(RecoveredReplica log) {
     change(log.replica(), known -> known.recoveredAt(log.base()));
+    dependencies.write(log.replica());
   }
 
   Ancestry ancestry(long replica) {
     return ancestries.getOrDefault(replica, Ancestry.NONE);
   }
 
-  void change(long replica, UnaryOperator<Ancestry> step) {
+  private void change(long replica, UnaryOperator<Ancestry> step) {
     ancestries.compute(replica, (_, known) -> step.apply(known == null ? Ancestry.NONE : known));
     ancestries.remove(replica, Ancestry.NONE);
   }
 
   /** The engine of a replica is closed. Forgets what a start of the node wouldn't know of it. */
   void closed(long replica) {
-    Optional<LocalReplica> closed = Optional.ofNullable(byReplica.remove(replica));
-    closed.ifPresent(found -> claims.remove(found.engine()));
-    if (closed.flatMap(LocalReplica::opened).isEmpty() && ancestry(replica).recovered().isEmpty()) {
-      becomeIndependent(replica);
+    byReplica.remove(replica);
+    for (long child : pendingChildIds()) {
+      if (ancestry(child)
+          .split()
+          .filter(split -> split.parent().replica() == replica)
+          .isPresent()) {
+        forgetSplit(child);
+      }
     }
-    ancestries.replaceAll(
-        (_, child) ->
-            child.split().filter(split -> split.parent().replica() == replica).isPresent()
-                ? child.withoutSplit()
-                : child);
+  }
+
+  private void forgetSplit(long child) {
+    change(child, Ancestry::withoutSplit);
+    dependencies.withdraw(child);
   }
 
   /**
@@ -107,11 +101,6 @@ final class LocalLineage implements HostingPlanner.Dependencies {
         .toList();
   }
 
-  /** Whether a replica of the keyspace has files that nobody has read: they may need this one. */
-  boolean mayBeNeededUnseen(LocalReplica localReplica) {
-    return neighbours(localReplica).anyMatch(LocalReplica::isWithoutState);
-  }
-
   private Stream<LocalReplica> neighbours(LocalReplica of) {
     return byReplica.values().stream().filter(other -> other.keyspace() == of.keyspace());
   }
@@ -124,13 +113,17 @@ final class LocalLineage implements HostingPlanner.Dependencies {
     return Optional.ofNullable(byReplica.get(replica));
   }
 
-  /** Adds a replica that is to be opened, with its own engine. */
+  /**
+   * Adds a replica that is to be opened, with its own engine. Version 0.5.0 records no dependency,
+   * so after it has run, only the engine may know of one.
+   */
   LocalReplica add(ClusterState map, ShardDescriptor shard, long replica, Engine own) {
     var engine = new TransferringEngine(own);
     boolean hasFiles = !(own instanceof RebuiltEngine);
     var localReplica =
         new LocalReplica(
             shard.id(), keyspaceOf(map, shard), replica, engine, hasFiles, Optional.empty());
+    localReplica.dependencyOfEngine().ifPresent(found -> dependencies.noteLatest(replica, found));
     byReplica.put(replica, localReplica);
     return localReplica;
   }
@@ -175,25 +168,19 @@ final class LocalLineage implements HostingPlanner.Dependencies {
   }
 
   /**
-   * A replica has lost the keys that it gave away at an index if it is gone, without state, or was
-   * replaced by a snapshot.
+   * A replica has lost the keys that it gave away at an index if it is gone or without state, if a
+   * snapshot has replaced it, or if it has begun to sweep them.
    */
   Source source(long replica, long index) {
     Optional<LocalReplica> found = find(replica);
-    Optional<LocalReplica> applied =
-        found.filter(other -> other.opened().isPresent() && other.engine().appliedIndex() >= index);
-    boolean wasReplaced =
-        applied
-            .flatMap(LocalReplica::state)
-            .filter(state -> state.frozen().filter(frozen -> frozen.index() == index).isEmpty())
-            .filter(_ -> !found.orElseThrow().engine().sweeper().hasOrphanedPairsOf(index))
-            .isPresent();
-    if (wasReplaced
-        || hasTombstone.test(replica)
-        || found.filter(LocalReplica::isWithoutState).isPresent()) {
+    if (hasTombstone.test(replica) || found.filter(LocalReplica::isWithoutState).isPresent()) {
       return Source.LOST;
     }
-    return applied.isPresent() ? Source.READY : Source.BEHIND;
+    return found
+        .filter(other -> other.opened().isPresent() && other.engine().appliedIndex() >= index)
+        .flatMap(other -> other.hasKeysOf(index))
+        .map(hasKeys -> hasKeys ? Source.READY : Source.LOST)
+        .orElse(Source.BEHIND);
   }
 
   /**
@@ -227,56 +214,20 @@ final class LocalLineage implements HostingPlanner.Dependencies {
         .forEach(childOrigin -> expect(childOrigin, parent));
   }
 
-  /**
-   * The index of the latest split whose child, recovered from the log, still depends on this
-   * parent: the split is committed.
-   */
-  OptionalLong lastSplitIndex(long parent) {
-    return ancestries.values().stream()
-        .flatMap(child -> child.parentInLog().stream())
-        .filter(from -> from.replica() == parent)
-        .mapToLong(LogBase.Parent::index)
-        .max();
-  }
-
   /** A replica has left this node, or is about to be removed. */
   void gone(long replica) {
     byReplica.remove(replica);
-    change(replica, known -> known.withoutSplit().independent());
+    forgetSplit(replica);
   }
 
-  /**
-   * Whether another replica here still takes over keys from this one, or may do so again after a
-   * crash.
-   */
   @Override
   public boolean isNeeded(long replica) {
-    return needed().contains(replica);
-  }
-
-  /**
-   * In the order in which an entry moves from one collection to the next, so that a concurrent call
-   * always finds it.
-   */
-  private Set<Long> needed() {
-    Set<Long> needed = new HashSet<>();
-    ancestries.values().forEach(child -> child.sources().forEach(needed::add));
-    needed.addAll(claims.values());
-    byReplica
-        .values()
-        .forEach(localReplica -> localReplica.engine().sourceReplica().ifPresent(needed::add));
-    return needed;
-  }
-
-  /** A replica's own files or snapshots now hold all of its keys. */
-  void becomeIndependent(long replica) {
-    change(replica, Ancestry::independent);
+    return dependencies.isNeeded(replica);
   }
 
   /** Whether a replica's own files or snapshots may lack keys that another replica has. */
   boolean dependsOnAnother(LocalReplica localReplica) {
-    return ancestry(localReplica.replica()).parent().isPresent()
-        || localReplica.engine().sourceReplica().isPresent();
+    return dependencies.of(localReplica.replica()).isPresent();
   }
 
   @Override
@@ -284,8 +235,7 @@ final class LocalLineage implements HostingPlanner.Dependencies {
     return byReplica.values().stream()
         .filter(
             other ->
-                ancestry(other.replica()).parent().equals(Optional.of(replica))
-                    || other.engine().sourceReplica().equals(Optional.of(replica)))
+                dependencies.of(other.replica()).filter(on -> on.source() == replica).isPresent())
         .map(LocalReplica::keyspace)
         .findFirst();
   }
@@ -293,7 +243,7 @@ final class LocalLineage implements HostingPlanner.Dependencies {
   /** Stops waiting for a child that will never be opened here. */
   void forgetPendingChild(long replica) {
     if (!byReplica.containsKey(replica)) {
-      change(replica, Ancestry::withoutSplit);
+      forgetSplit(replica);
     }
   }
 
@@ -306,7 +256,7 @@ final class LocalLineage implements HostingPlanner.Dependencies {
    * The replicas that depend on another one, are needed, or still hold keys that they gave away.
    */
   Set<Long> dependentReplicas() {
-    Set<Long> needed = needed();
+    Set<Long> needed = dependencies.sources();
     return byReplica.values().stream()
         .filter(
             localReplica ->
@@ -322,20 +272,8 @@ final class LocalLineage implements HostingPlanner.Dependencies {
       return true;
     }
     OptionalLong oldest = parent.children().getFirst().child().replicaOn(self);
-    return oldest.isEmpty() || !isChild(oldest.getAsLong());
-  }
-
-  private boolean isChild(long replica) {
-    return ancestry(replica).split().isPresent()
-        || find(replica).filter(this::dependsOnAnother).isPresent();
-  }
-
-  void claim(Engine target, long donor) {
-    ofShard(donor).ifPresent(localReplica -> claims.put(target, localReplica.replica()));
-  }
-
-  void endClaim(Engine target) {
-    claims.remove(target);
+    return oldest.isEmpty()
+        || dependencies.of(oldest.getAsLong()).filter(Dependency::isOnParent).isEmpty();
   }
 
   /** Whether the split is applied again after a crash. */
@@ -351,11 +289,25 @@ final class LocalLineage implements HostingPlanner.Dependencies {
         .findFirst();
   }
 
-  /** The child is to be made here, unless it ever was. */
+  /**
+   * The child is to be made here, unless it ever was. A child whose files can't be read may need
+   * its parent without a record, if version 0.5.0 has made it. But a child that its parent has
+   * merged again had all its keys by then.
+   */
   void expect(ChildOrigin childOrigin, LocalReplica parent) {
     OptionalLong replica = childOrigin.child().replicaOn(self);
-    if (replica.isPresent() && !hasLived(replica.getAsLong())) {
-      change(replica.getAsLong(), known -> known.awaiting(new Ancestry.Split(childOrigin, parent)));
+    if (replica.isEmpty()) {
+      return;
+    }
+    long child = replica.getAsLong();
+    var split = new Ancestry.Split(childOrigin, parent);
+    if (!hasLived(child)) {
+      dependencies.note(child, Dependency.onParent(split.inParent()));
+      change(child, known -> known.awaiting(split));
+    } else if (find(child).filter(LocalReplica::isWithoutState).isPresent()
+        && dependencies.of(parent.replica()).filter(on -> on.source() == child).isEmpty()) {
+      dependencies.note(child, Dependency.onParent(split.inParent()));
+      dependencies.write(child);
     }
   }
 

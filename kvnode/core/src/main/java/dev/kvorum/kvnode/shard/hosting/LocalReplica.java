@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.hosting;
 
 import dev.kvorum.kvnode.engine.transfer.TransferringEngine;
+import dev.kvorum.kvnode.log.Dependency;
 import dev.kvorum.kvnode.shard.hosting.OriginPlanner.Content;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ShardState;
@@ -54,6 +55,27 @@ record LocalReplica(
     return !hasFiles && raftReplica().map(RaftReplica::isStateMissing).orElse(true);
   }
 
+  /** What its open engine knows of the replica from which it still needs keys. */
+  Optional<Dependency> dependencyOfEngine() {
+    return engine
+        .transferNeedingSource()
+        .map(
+            begun ->
+                new Dependency(
+                    begun.transfer().source(), begun.transfer().sourceIndex(), begun.index()));
+  }
+
+  /**
+   * Whether its engine has all keys that it gave away at an index. Empty while its state changes.
+   */
+  Optional<Boolean> hasKeysOf(long index) {
+    return state()
+        .map(
+            state ->
+                state.frozen().filter(frozen -> frozen.index() == index).isPresent()
+                    || engine.sweeper().hasOrphanedPairsOf(index));
+  }
+
   Content content(Ancestry ancestry) {
     if (isWithoutState()) {
       return Content.LOST;
@@ -61,7 +83,8 @@ record LocalReplica(
     if (engine.transfer().isPresent()) {
       return Content.HALF_TRANSFERRED;
     }
-    boolean isChild = ancestry.sources().findAny().isPresent();
-    return isChild && engine.appliedIndex() == 0 ? Content.UNMADE_CHILD : Content.COMPLETE;
+    return ancestry.isChild() && engine.appliedIndex() == 0
+        ? Content.UNMADE_CHILD
+        : Content.COMPLETE;
   }
 }

@@ -7,6 +7,8 @@ import dev.kvorum.kvnode.log.RecoveredReplica;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.NodeHealth.DamagedReplica;
+import dev.kvorum.kvnode.meta.NodeHealth.Repair;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.shard.hosting.HostingPlanner.Step;
@@ -24,6 +26,7 @@ import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.ReplicaOptions;
 import dev.kvorum.kvnode.shard.replica.ReplicaScheduler;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -106,6 +109,7 @@ public final class LocalReplicas {
   private final ReplicaScheduler replicaScheduler;
   private final Storage storage;
   private final ReplicaStarter starter;
+  private final Dependencies dependencies;
   private final LocalLineage lineage;
   private final KeyTransferWork keyTransfers;
   private final EventLog events;
@@ -146,11 +150,10 @@ public final class LocalReplicas {
     this.replicaScheduler = replicaScheduler;
     this.storage = storage;
     var opener = new ReplicaOpener(context, options);
-    lineage = new LocalLineage(self, replica -> wal.tombstones().contains(replica));
+    dependencies = new Dependencies(wal, this::review);
+    lineage = new LocalLineage(self, replica -> wal.tombstones().contains(replica), dependencies);
     wal.recovered().forEach(lineage::recovered);
-    keyTransfers =
-        new KeyTransferWork(
-            lineage, backgroundQueues, context.movedBytes(), wal.space(), context.clock());
+    keyTransfers = new KeyTransferWork(lineage, dependencies, context);
     events = context.events();
     clockWatch = new ClockWatch(context.clock(), events);
     spaceReclaimer =
@@ -158,8 +161,8 @@ public final class LocalReplicas {
     nextReview = context.clock().nanos();
     nextRepair = nextReview;
     attempts = new EngineAttempts(context.clock());
-    repair = new ReplicaRepair(self, context, repairPolicy, storage, replicas);
-    var reshaping = new LineageExecutor(lineage, events, this::review);
+    repair = new ReplicaRepair(self, context, repairPolicy, storage, replicas, dependencies);
+    var reshaping = new LineageExecutor(lineage, dependencies, context, this::review);
     starter =
         new ReplicaStarter(context, storage, replicas, lineage, reshaping, opener, journalMemory);
     restart =
@@ -204,8 +207,8 @@ public final class LocalReplicas {
   public void tick(long now) {
     clockWatch.tick(now);
     events.tick(now);
-    boolean ended = keyTransfers.tick(now);
-    if (ended || waits && now - nextReview >= 0) {
+    keyTransfers.tick(now);
+    if (waits && now - nextReview >= 0) {
       nextReview = now + REVIEW_NANOS;
       review();
     }
@@ -247,7 +250,26 @@ public final class LocalReplicas {
 
   /** Thread-safe. */
   public HealthMonitor.Damage damage() {
-    return new HealthMonitor.Damage(repair.damaged(), "", repair.rebuiltFor());
+    List<DamagedReplica> damaged = new ArrayList<>(repair.damaged());
+    lineage.replicas().stream()
+        .filter(this::isEmptyBesideDamage)
+        .map(each -> new DamagedReplica(each.replica(), each.shard(), false, Repair.AUTOMATIC, ""))
+        .forEach(damaged::add);
+    return new HealthMonitor.Damage(damaged, "", repair.rebuiltFor());
+  }
+
+  /**
+   * Whether a replica is new and empty while a voter of its shard is damaged. The node then reports
+   * the empty replica as one without state. Otherwise it would pass for a sound copy, and a shard
+   * whose only real copies are damaged would never count as lost.
+   */
+  private boolean isEmptyBesideDamage(LocalReplica local) {
+    return local.isBlank()
+        && !local.isWithoutState()
+        && map.shard(local.shard()).stream()
+            .flatMap(shard -> shard.voters().stream())
+            .filter(place -> place.node() != self)
+            .anyMatch(place -> storage.isDamagedOnItsNode(place.node(), place.replica()));
   }
 
   private void reconcile(ClusterState state) {
@@ -355,7 +377,12 @@ public final class LocalReplicas {
     starter.closeEngine(replica, new Deleted(false));
     lineage.gone(replica);
     repair.forget(replica);
-    wal.tombstone(replica, () -> backgroundQueues.execute(() -> deleteFiles(replica)));
+    wal.tombstone(
+        replica,
+        () -> {
+          dependencies.deleted(replica);
+          backgroundQueues.execute(() -> deleteFiles(replica));
+        });
   }
 
   private void deleteFiles(long replica) {

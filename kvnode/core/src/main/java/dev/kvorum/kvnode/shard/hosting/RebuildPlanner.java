@@ -22,6 +22,11 @@ record RebuildPlanner(long retryAfterNanos, long now) {
     LEADER,
     /** As {@link #LEADER}, but another replica of its keyspace is copied first. */
     LEADER_LATER,
+    /**
+     * It has a leader, but its files have keys that the child of its split still needs. It treats
+     * them as a last copy, so that the two never wait for each other.
+     */
+    LEADER_AFTER_CHILD,
     /** Meta replaces a leaderless replica that has others. */
     REPLACEMENT
   }
@@ -39,10 +44,11 @@ record RebuildPlanner(long retryAfterNanos, long now) {
    * @param policy what it says of one more repair
    */
   Step next(Damaged before, Source source, Repair policy) {
-    boolean hasSource = source != Source.NONE && source != Source.SUSPECT_LEADER;
+    boolean isLastCopy = source == Source.NONE || source == Source.LEADER_AFTER_CHILD;
+    boolean hasSource = !isLastCopy && source != Source.SUSPECT_LEADER;
     boolean counts = hasSource && before.operation().isEmpty() && policy == Repair.AUTOMATIC;
     Damaged found = before.withCounted(before.isCounted() || counts);
-    boolean follows = source != Source.NONE && source != Source.REPLACEMENT;
+    boolean follows = !isLastCopy && source != Source.REPLACEMENT;
     boolean mayCopy = hasSource && follows && (found.isCounted() || found.operation().isPresent());
     return switch (found.stage()) {
       // It serves what it can until it follows a sound leader; meta takes its leadership away.

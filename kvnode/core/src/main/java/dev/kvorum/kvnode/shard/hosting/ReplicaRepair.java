@@ -44,6 +44,7 @@ final class ReplicaRepair {
   private final RepairPolicy policy;
   private final StorageRepair storage;
   private final HostedReplicas replicas;
+  private final Dependencies dependencies;
 
   /** The replicas of the repair that the policy has counted last, while any replica is damaged. */
   private final Set<Long> counted = new HashSet<>();
@@ -59,7 +60,9 @@ final class ReplicaRepair {
       ReplicaContext context,
       RepairPolicy policy,
       StorageRepair storage,
-      HostedReplicas replicas) {
+      HostedReplicas replicas,
+      Dependencies dependencies) {
+    this.dependencies = dependencies;
     this.replicas = replicas;
     this.self = self;
     this.context = context;
@@ -131,7 +134,7 @@ final class ReplicaRepair {
     Set<Long> toClose = takeReports();
     takeRequests(state);
     Set<String> busyKeyspaces = new HashSet<>();
-    // A child has a higher id than its parent, whose files may have the last copy of its keys.
+    // A child has a higher id than its parent, and is copied first.
     for (HostedReplica replica : replicas.all().reversed()) {
       Optional<ShardDescriptor> shard = replica.damage().flatMap(_ -> state.shard(replica.shard()));
       if (shard.isEmpty()) {
@@ -143,8 +146,7 @@ final class ReplicaRepair {
         found =
             advance(replica, found, source(state, shard.get(), replica, busyKeyspaces), toClose);
       }
-      if (found.stage() == Stage.COPYING
-          || !found.hasState() && replica.running().map(RaftReplica::beginsInParent).orElse(true)) {
+      if (found.stage() == Stage.COPYING) {
         busyKeyspaces.add(shard.get().keyspace());
       }
     }
@@ -190,7 +192,40 @@ final class ReplicaRepair {
     if (waitsForSoundLeader(state, shard, replica)) {
       return Source.SUSPECT_LEADER;
     }
-    return busyKeyspaces.contains(shard.keyspace()) ? Source.LEADER_LATER : Source.LEADER;
+    boolean isAnotherCopied = busyKeyspaces.contains(shard.keyspace());
+    // A parent doesn't try its files while its child is being rebuilt, as that could stop the
+    // child.
+    boolean waitsForTheOther = isAnotherCopied && hosted.isWithoutState();
+    if (!waitsForTheOther && mustKeepFiles(state, shard, hosted)) {
+      return Source.LEADER_AFTER_CHILD;
+    }
+    return isAnotherCopied ? Source.LEADER_LATER : Source.LEADER;
+  }
+
+  /**
+   * A child that isn't in the log yet doesn't hold its parent back. The parent's damage may be what
+   * keeps the child from opening, and then neither could ever be repaired. The parent's leader
+   * sends no snapshot until its own node has recorded the child.
+   */
+  private boolean mustKeepFiles(ClusterState state, ShardDescriptor shard, HostedReplica parent) {
+    boolean isChildUnopened =
+        !parent.isWithoutState() && dependencies.hasUnrecordedChild(parent.id());
+    return dependencies.isNeededAsParent(parent.id()) && !isChildUnopened
+        || !context.map().allows(FeatureLevel.DEPENDENCIES)
+            && mayHaveUnreadChild(state, shard, parent);
+  }
+
+  /**
+   * Version 0.5.0 records no dependency, and a start can't learn of it if the child and its parent
+   * are both unreadable. So any younger replica of the keyspace that has no state may be a child.
+   */
+  private boolean mayHaveUnreadChild(
+      ClusterState state, ShardDescriptor shard, HostedReplica parent) {
+    return replicas.all().stream()
+        .filter(other -> other.id() > parent.id())
+        .filter(other -> other.damage().filter(found -> !found.hasState()).isPresent())
+        .flatMap(other -> state.shard(other.shard()).stream())
+        .anyMatch(other -> other.keyspace().equals(shard.keyspace()));
   }
 
   /** A store that has stopped all writes costs only the damaged replicas their state. */

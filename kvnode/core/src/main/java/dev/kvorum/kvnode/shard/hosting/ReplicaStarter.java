@@ -194,7 +194,6 @@ record ReplicaStarter(
                   new KeyValueMachine(engine, reshaping, ShardState.founding(shard, founds)));
               return storage.wrap(shard, opening.replica(), machines.getLast());
             });
-    register.accept(opened);
-    reshaping.opened(local.with(opened, machines.getFirst()));
+    reshaping.run(local.with(opened, machines.getFirst()), register);
   }
 }

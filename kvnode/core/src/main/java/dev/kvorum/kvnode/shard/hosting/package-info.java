@@ -5,8 +5,9 @@
  * and closed replicas. Each has one {@code HostedReplica}; {@code HostingPlanner} and {@code
  * RebuildPlanner} decide its next step. {@code ReplicaOpener} opens a replica from the log, a
  * snapshot, nothing, or another replica here, which is the parent of its split or the shard that it
- * absorbs. {@code LocalLineage} knows which replicas depend on another one: a needed replica keeps
- * its keys and stays open. {@code KeyTransferWork} ends these dependencies by copying the keys.
+ * absorbs. {@code LocalLineage} connects these replicas, and {@code Dependencies} has the durable
+ * record of which one needs which: a needed replica keeps its keys. {@code KeyTransferWork} ends
+ * these dependencies by copying the keys.
  *
  * <p>Threads: replicas are opened and removed in the background, one task at a time; state machines
  * call {@code LocalLineage} in the turns of their replicas.

@@ -289,7 +289,9 @@ public final class KeyValueMachine implements StateMachine {
       case ShardCommand.Split _ -> shardLineage.canSplit(state.orElseThrow());
       case ShardCommand.Absorb absorb -> {
         shardLineage.noteFreezeCommitted(absorb.donor(), absorb.frozenIndex());
-        yield shardLineage.canAbsorb(engine, absorb.range()) && hasFrozen(absorb);
+        yield shardLineage.canAbsorb(engine, absorb.range())
+            && hasFrozen(absorb, at.index())
+            && shardLineage.recordClaim(engine, absorb, at.index());
       }
       case ShardCommand.Begin _,
           ShardCommand.Freeze _,
@@ -304,8 +306,8 @@ public final class KeyValueMachine implements StateMachine {
    * Whether the donor's replica on this node has applied everything up to the freeze. Then its
    * state stays as it is until this machine has taken it over.
    */
-  private boolean hasFrozen(ShardCommand.Absorb absorb) {
-    shardLineage.claim(engine, absorb.donor());
+  private boolean hasFrozen(ShardCommand.Absorb absorb, long index) {
+    shardLineage.claim(engine, absorb, index);
     boolean hasFrozen =
         shardLineage
             .machine(absorb.donor())

@@ -41,11 +41,20 @@ public interface ShardLineage {
   void noteFreezeCommitted(long shard, long frozenIndex);
 
   /**
-   * Marks a donor as needed by a replica here that may merge it now. This ends with {@link
-   * #absorb}, from which on the target's engine shows it, or with {@link #endClaim}.
+   * Marks a donor as needed by a replica here that may merge it now. The caller goes on with {@link
+   * #recordClaim} or {@link #endClaim}.
+   *
+   * @param index of the merge in the target's log
    */
-  void claim(Engine target, long donor);
+  void claim(Engine target, ShardCommand.Absorb absorb, long index);
 
+  /**
+   * Has the claim written to the disk, and returns whether it is durable. Only then may the merge
+   * be applied. The claim lasts until the target has the donor's keys durably in its own files.
+   */
+  boolean recordClaim(Engine target, ShardCommand.Absorb absorb, long index);
+
+  /** Takes back a claim that was not recorded. */
   void endClaim(Engine target);
 
   /**
@@ -75,7 +84,10 @@ public interface ShardLineage {
    */
   boolean isNeeded(Engine engine);
 
-  /** Whether this engine has applied a split whose child is yet to be opened here. */
+  /**
+   * Whether this engine has applied a split, and the disk doesn't record yet that the child needs
+   * it.
+   */
   boolean hasPendingChild(Engine parent);
 
   /** A durable snapshot has the engine's content as of an applied index. */

@@ -151,7 +151,8 @@ final class OutgoingSnapshots {
     if (waiting.isEmpty() || context.damage().byReplica().containsKey(options.replica())) {
       return;
     }
-    // The snapshot lacks the child's keys, and only an opened child protects them (safety rule D2).
+    // The snapshot lacks the child's keys, so its receiver loses them. This node may then have the
+    // last copy, which only a durable record protects (safety rule D2).
     if (machine.keyValues().filter(KeyValueMachine::hasPendingChild).isPresent()) {
       return;
     }

@@ -139,6 +139,7 @@ public record ReplicaContext(
    *     cause no refused write, and that refused writes are accepted again
    * @param entryBytesMax memory for the log entries of all replicas. Above it proposals are
    *     refused; above half of it only entries are kept that are not on disk yet
+   * @param sliceBytes that one step reads when it copies or sweeps keys after a split or a merge
    */
   public record Limits(
       int queuedMax,
@@ -147,7 +148,12 @@ public record ReplicaContext(
       int applyBytesMax,
       int chunkBytes,
       long freeBytesMin,
-      long entryBytesMax) {
+      long entryBytesMax,
+      int sliceBytes) {
+
+    /** Some milliseconds of work. */
+    private static final int SLICE_BYTES = 256 << 10;
+
     public static final Limits DEFAULT =
         new Limits(
             8192,
@@ -158,9 +164,47 @@ public record ReplicaContext(
             384L << 20,
             Runtime.getRuntime().maxMemory() / 4);
 
+    public Limits(
+        int queuedMax,
+        long logBytesSoft,
+        long logBytesHard,
+        int applyBytesMax,
+        int chunkBytes,
+        long freeBytesMin,
+        long entryBytesMax) {
+      this(
+          queuedMax,
+          logBytesSoft,
+          logBytesHard,
+          applyBytesMax,
+          chunkBytes,
+          freeBytesMin,
+          entryBytesMax,
+          SLICE_BYTES);
+    }
+
     public Limits withFreeBytesMin(long bytes) {
       return new Limits(
-          queuedMax, logBytesSoft, logBytesHard, applyBytesMax, chunkBytes, bytes, entryBytesMax);
+          queuedMax,
+          logBytesSoft,
+          logBytesHard,
+          applyBytesMax,
+          chunkBytes,
+          bytes,
+          entryBytesMax,
+          sliceBytes);
+    }
+
+    public Limits withSliceBytes(int bytes) {
+      return new Limits(
+          queuedMax,
+          logBytesSoft,
+          logBytesHard,
+          applyBytesMax,
+          chunkBytes,
+          freeBytesMin,
+          entryBytesMax,
+          bytes);
     }
   }
 }

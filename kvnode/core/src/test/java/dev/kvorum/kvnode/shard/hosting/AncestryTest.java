@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.kvorum.kvnode.log.LogBase;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.Membership;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,18 +16,15 @@ class AncestryTest {
   @CsvSource(
       textBlock =
           """
-          # events,                       needs its parent, has its own log
-          split,                          true,  false
-          split begun opened,             true,  false
-          split begun opened independent, false, false
-          split begun independent,        true,  false
-          log-in-parent,                  true,  false
-          log-in-parent split opened,     true,  false
-          log-in-parent own-log,          false, true
-          split begun opened own-log,     false, true
+          # events,                   a split makes it, has its own log
+          split,                      true,  false
+          split opened,               false, false
+          log-in-parent,              true,  false
+          log-in-parent split opened, true,  false
+          log-in-parent own-log,      false, true
+          split opened own-log,       false, true
           """)
-  void aChildNeedsItsParentUntilItIsOpenAndHasItsOwnKeys(
-      String events, boolean needs, boolean hasOwnLog) {
+  void aSplitMakesAChildOnlyUntilItHasItsOwnLog(String events, boolean isChild, boolean hasOwnLog) {
     Ancestry child = Ancestry.NONE;
     for (String event : events.split(" ")) {
       child =
@@ -37,15 +33,13 @@ class AncestryTest {
                 child.awaiting(
                     new Ancestry.Split(
                         null, new LocalReplica(1, 0, PARENT, null, true, Optional.empty())));
-            case "begun" -> child.begunIn(PARENT);
             case "opened" -> child.withoutSplit();
-            case "independent" -> child.independent();
             case "own-log" -> child.recoveredAt(base(LogBase.State.NOTHING));
             default ->
                 child.recoveredAt(base(new LogBase.State.InParent(new LogBase.Parent(PARENT, 20))));
           };
     }
-    assertEquals(needs ? List.of(PARENT) : List.of(), child.sources().distinct().toList());
+    assertEquals(isChild, child.isChild());
     assertEquals(hasOwnLog, child.hasOwnLog());
   }
 

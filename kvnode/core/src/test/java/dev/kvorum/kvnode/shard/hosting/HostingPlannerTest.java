@@ -97,7 +97,7 @@ class HostingPlannerTest {
   }
 
   private record Needs(boolean all, Collection<Long> pendingChildIds)
-      implements HostingPlanner.Dependencies {
+      implements HostingPlanner.Lineage {
     @Override
     public boolean isNeeded(long replica) {
       return all;

@@ -35,6 +35,9 @@ class RebuildPlannerTest {
           WAITING,  NONE,           AUTOMATIC,  2,       40,  RETRYING, REOPEN,     false
           WAITING,  NONE,           AUTOMATIC,  9,       160, RETRYING, REOPEN,     false
           WAITING,  REPLACEMENT,    AUTOMATIC,  0,       10,  RETRYING, REOPEN,     true
+          SERVING,  LEADER_AFTER_CHILD, AUTOMATIC, 0,    10,  SERVING,  READ_AGAIN, false
+          COPYING,  LEADER_AFTER_CHILD, AUTOMATIC, 0,    9,   WAITING,  NONE,       false
+          WAITING,  LEADER_AFTER_CHILD, AUTOMATIC, 0,    10,  RETRYING, REOPEN,     false
           RETRYING, NONE,           AUTOMATIC,  0,       99,  RETRYING, NONE,       false
           """)
   void theNextStepFollowsTheSourceAndThePolicy(

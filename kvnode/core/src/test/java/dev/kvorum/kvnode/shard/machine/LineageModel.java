@@ -70,7 +70,12 @@ public final class LineageModel implements ShardLineage {
   public void noteFreezeCommitted(long shard, long frozenIndex) {}
 
   @Override
-  public void claim(Engine target, long donor) {}
+  public void claim(Engine target, ShardCommand.Absorb absorb, long index) {}
+
+  @Override
+  public boolean recordClaim(Engine target, ShardCommand.Absorb absorb, long index) {
+    return true;
+  }
 
   @Override
   public void endClaim(Engine target) {}

@@ -27,7 +27,12 @@ public class NoLineage implements ShardLineage {
   public void noteFreezeCommitted(long shard, long frozenIndex) {}
 
   @Override
-  public void claim(Engine target, long donor) {}
+  public void claim(Engine target, ShardCommand.Absorb absorb, long index) {}
+
+  @Override
+  public boolean recordClaim(Engine target, ShardCommand.Absorb absorb, long index) {
+    return false;
+  }
 
   @Override
   public void endClaim(Engine target) {}

@@ -113,4 +113,19 @@ final class CoreMutations {
         "shard.machine.Counters.atLeast",
         (code, _) -> code.pop2());
   }
+
+  static Mutation[] servesThoughFrozen() {
+    return new Mutation[] {
+      Mutation.redirects(
+          "shard.machine.KeyValueMachine",
+          "serves",
+          "shard.machine.ShardState.serves",
+          "servesThoughFrozen"),
+      Mutation.redirects(
+          "shard.machine.EngineReader",
+          "find",
+          "shard.machine.ShardState.serves",
+          "servesThoughFrozen")
+    };
+  }
 }

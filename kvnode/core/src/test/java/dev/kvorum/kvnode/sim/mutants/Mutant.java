@@ -155,18 +155,7 @@ public enum Mutant {
           CodeBuilder::iconst_1)),
 
   /** The donor of a merge serves its keys though it is frozen (safety rule 21). */
-  SERVES_THOUGH_FROZEN(
-      Scenario.Kind.RESHAPED,
-      Mutation.redirects(
-          "shard.machine.KeyValueMachine",
-          "serves",
-          "shard.machine.ShardState.serves",
-          "servesThoughFrozen"),
-      Mutation.redirects(
-          "shard.machine.EngineReader",
-          "find",
-          "shard.machine.ShardState.serves",
-          "servesThoughFrozen")),
+  SERVES_THOUGH_FROZEN(Scenario.Kind.RESHAPED, CoreMutations.servesThoughFrozen()),
 
   /** A learner becomes a voter before it has caught up (safety rule 15). */
   PROMOTES_BEFORE_CAUGHT_UP(
@@ -235,17 +224,23 @@ public enum Mutant {
           "shard.machine.ShardCommand.epoch",
           code -> code.loadConstant(Long.MAX_VALUE))),
 
-  /**
-   * A parent deletes the keys that it has split off while its child still copies them (safety rule
-   * 20).
-   */
-  CLEANS_A_SOURCE_TOO_EARLY(
-      Scenario.Kind.RESHAPED,
-      Mutation.skips(
-          "shard.hosting.KeyTransferWork",
-          "mayBeSwept",
-          "shard.hosting.LocalLineage.isNeeded",
-          CodeBuilder::iconst_0)),
+  /** A parent deletes keys that the child of its split still copies (safety rule 20). */
+  CLEANS_A_SOURCE_TOO_EARLY(DependencyMutations.sweepsUnasked()),
+
+  /** A start forgets which replicas need each other (safety rule 20). */
+  FORGETS_DEPENDENCIES(DependencyMutations.forgetsAtAStart()),
+
+  /** A merge is applied before the disk records its need of the donor (safety rule 20). */
+  MERGES_WITHOUT_A_RECORD(DependencyMutations.mergesWithoutARecord()),
+
+  /** A child takes the keys that its parent has swept for deleted ones (safety rule 20). */
+  TRUSTS_A_SWEPT_PARENT(DependencyMutations.trustsASweptParent()),
+
+  /** A parent is rebuilt while its files have keys that its child needs (safety rule D2). */
+  REBUILDS_A_NEEDED_PARENT(DependencyMutations.rebuildsUnasked()),
+
+  /** A parent sends a snapshot before the disk records the need of its child (safety rule D2). */
+  SENDS_BEFORE_THE_RECORD(DependencyMutations.sendsBeforeTheRecord()),
 
   /**
    * A donor's data is taken over before its replica on that node has all acknowledged writes

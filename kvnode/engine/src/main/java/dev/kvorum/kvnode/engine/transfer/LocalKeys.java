@@ -12,7 +12,7 @@ import java.util.Arrays;
  * <ul>
  *   <li>{@code ff 01}: the {@link KeyTransferRecord}
  *   <li>{@code ff 02}: exists while foreign keys are to be swept; u64 little-endian, the applied
- *       index since which there are any
+ *       index from which on all batches still have their foreign keys
  *   <li>{@code ff 03, u32 big-endian generation, key}: a tombstone, which hides the source's pair
  *       of this key; no value. Tombstones are in the order of their keys, so that scans can merge
  *       them. Each stays until its transfer ends, even if the own engine gets the key again.

@@ -23,7 +23,7 @@ public final class OrphanedKeySweeper {
   private volatile Optional<Due> due;
 
   /**
-   * @param since applied index of the first batch whose foreign pairs are not removed yet
+   * @param since the sweep has removed no pair that became foreign at this applied index or later
    */
   private record Due(long since, SlicedWalk walk) {}
 
@@ -45,8 +45,10 @@ public final class OrphanedKeySweeper {
   }
 
   /**
-   * Whether the engine still has the pairs that a batch made foreign. They are gone after a sweep
-   * and after a restore, because snapshots don't include them. Any thread.
+   * Whether the engine still has all pairs that a batch made foreign. The answer becomes false
+   * before a sweep removes the first of them, and stays so after a restart. It also becomes false
+   * before a restore begins, because snapshots don't include these pairs. So a reader that gets
+   * true after its read has missed none. Any thread.
    *
    * @param index the batch's applied index
    */
@@ -86,8 +88,8 @@ public final class OrphanedKeySweeper {
   }
 
   /**
-   * The index to store with a batch that makes pairs foreign: that of the first batch whose pairs
-   * are not removed yet.
+   * The index to store with a batch that makes pairs foreign: that of the first batch whose foreign
+   * pairs are all still there.
    */
   long since(Batch batch) {
     return due.map(Due::since).orElse(batch.appliedIndex());
@@ -98,8 +100,9 @@ public final class OrphanedKeySweeper {
     due = Optional.of(dueSince(since(batch)));
   }
 
-  /** Ends the sweep: a restore has replaced all pairs. */
-  void restored() {
+  /** Runs a restore, which replaces all pairs and so ends the sweep. */
+  void restoring(Runnable restore) {
+    removing(Long.MAX_VALUE, restore);
     due = Optional.empty();
   }
 
@@ -116,13 +119,29 @@ public final class OrphanedKeySweeper {
   private void apply(TransferSlice transferSlice, SlicedWalk slicedWalk) {
     Batch batch = Batch.cold(own.appliedIndex());
     transferSlice.pairs().forEach(pair -> batch.delete(pair.key()));
+    long since =
+        transferSlice.pairs().isEmpty() ? due.orElseThrow().since() : own.appliedIndex() + 1;
     if (transferSlice.isLast()) {
       batch.delete(LocalKeys.SWEEP);
+    } else if (since != due.orElseThrow().since()) {
+      batch.put(LocalKeys.SWEEP, LocalKeys.index(since));
     }
-    own.apply(batch);
+    removing(since, () -> own.apply(batch));
     slicedWalk.advance(transferSlice);
     if (transferSlice.isLast()) {
       due = Optional.empty();
+    }
+  }
+
+  /** Runs a change that may remove pairs which became foreign before an applied index. */
+  private void removing(long since, Runnable change) {
+    Optional<Due> before = due;
+    due = before.map(now -> new Due(since, now.walk()));
+    try {
+      change.run();
+    } catch (Throwable e) {
+      due = before; // a change that fails leaves the engine as it was
+      throw e;
     }
   }
 }

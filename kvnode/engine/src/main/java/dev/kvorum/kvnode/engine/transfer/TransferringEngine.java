@@ -137,7 +137,17 @@ public final class TransferringEngine extends DelegatingEngine {
    * without its source. Any thread.
    */
   public Optional<Long> sourceReplica() {
-    return transferStage.recordNeedingSource().map(record -> record.transfer().source());
+    return transferNeedingSource().map(begun -> begun.transfer().source());
+  }
+
+  /** A transfer, with the applied index of the batch that began it. */
+  public record Begun(long index, KeyTransfer transfer) {}
+
+  /** The transfer of {@link #sourceReplica}. Any thread. */
+  public Optional<Begun> transferNeedingSource() {
+    return transferStage
+        .recordNeedingSource()
+        .map(record -> new Begun(record.index(), record.transfer()));
   }
 
   /** Whether anything of a transfer is left, even if only tombstones. Any thread. */
@@ -260,13 +270,12 @@ public final class TransferringEngine extends DelegatingEngine {
       transferStage = new Switching(overlayStage);
     }
     try {
-      super.restore(new VisiblePairs(pairs), appliedIndex);
+      orphanedKeySweeper.restoring(() -> super.restore(new VisiblePairs(pairs), appliedIndex));
     } catch (Throwable e) {
       transferStage = before;
       throw e;
     }
     transferStage = new Idle(own);
-    orphanedKeySweeper.restored();
   }
 
   private TransferStage remembered(KeyTransferRecord record) {

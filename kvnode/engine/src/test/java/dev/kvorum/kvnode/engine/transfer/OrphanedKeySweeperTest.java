@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.engine.transfer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.Batch;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -164,6 +166,37 @@ class OrphanedKeySweeperTest {
     assertTrue(engine.sweeper().hasOrphanedPairsOf(11));
     sweep();
     assertFalse(engine.sweeper().hasOrphanedPairsOf(11));
+  }
+
+  @Test
+  void theFirstSliceThatRemovesAPairEndsThePromiseOfAllPairsForGood() {
+    engine.applyAndSweep(new Batch(2));
+    engine
+        .sweeper()
+        .applySlice(engine.sweeper().next(() -> Optional.of(_ -> false), 1).orElseThrow());
+    assertTrue(engine.sweeper().hasOrphanedPairsOf(2), "that slice has removed nothing");
+    engine.sweeper().applySlice(next().orElseThrow());
+    assertFalse(engine.sweeper().hasOrphanedPairsOf(2));
+    engine.applyAndSweep(new Batch(3));
+    engine.flush();
+    if (engine.durableIndex() > 0) {
+      crash();
+    }
+    assertFalse(engine.sweeper().hasOrphanedPairsOf(2));
+    assertTrue(engine.sweeper().hasOrphanedPairsOf(3));
+  }
+
+  @Test
+  void aRestoreEndsThePromiseBeforeItBeginsUnlessItFails() {
+    engine.applyAndSweep(new Batch(2));
+    var pairs =
+        Stream.<KeyValue>generate(
+            () -> {
+              assertFalse(engine.sweeper().hasOrphanedPairsOf(2));
+              throw new IllegalStateException("the snapshot can't be read");
+            });
+    assertThrows(IllegalStateException.class, () -> engine.restore(pairs.iterator(), 9));
+    assertTrue(engine.sweeper().hasOrphanedPairsOf(2));
   }
 
   /** Otherwise a transfer that starts again after a crash would copy the removed pairs again. */

@@ -50,6 +50,7 @@ class UpgradeProcessTest {
   private final int adminTlsPort = FreePorts.first(1);
   private Optional<KeyFiles> tls = Optional.empty();
   private Function<List<String>, ProcessBuilder> version = UpgradeProcessTest::released;
+  private List<String> flags = List.of();
   private ProcessCluster cluster;
 
   @AfterEach
@@ -72,8 +73,38 @@ class UpgradeProcessTest {
     upgrade(Map.of("Authorization", "Bearer " + kv("tokens", "create", "writer").strip()));
   }
 
+  /** The release keeps no record of the replicas that need each other, and drops this build's. */
+  @Test
+  void nodesAreUpgradedGoBackAndAreUpgradedAgainWithinOneSplitAndOneMerge() throws Exception {
+    flags = List.of("--background-rate=1Mi");
+    start();
+    var keyspace = new LargeKeyspace(cluster, "large", 40);
+    kv("keyspaces", "create", "large", "--shards=1");
+    keyspace.fill();
+    for (int shards : List.of(2, 1)) {
+      killAllAndStart(UpgradeProcessTest::released);
+      kv("shards", "set", Integer.toString(shards), "--keyspace=large", "--no-wait");
+      ProcessCluster.await("the release has begun the copy", keyspace::isBeingCopied);
+      killAllAndStart(PackagedNode::command);
+      ProcessCluster.await("this build goes on with the copy", keyspace::isBeingCopied);
+      killAllAndStart(UpgradeProcessTest::released);
+      ProcessCluster.await("the release goes on with the copy", keyspace::isBeingCopied);
+      killAllAndStart(PackagedNode::command);
+      ProcessCluster.await("the copy has ended", () -> keyspace.isSettledWith(shards));
+      keyspace.check();
+    }
+    assertNoErrorsLogged();
+  }
+
+  private void killAllAndStart(Function<List<String>, ProcessBuilder> next) throws Exception {
+    cluster.killAll();
+    version = next;
+    cluster.startAll();
+    cluster.awaitReady();
+  }
+
   private void start() throws IOException {
-    cluster = ProcessCluster.of(arguments -> version.apply(withSecurity(arguments)), folder, NODES);
+    cluster = ProcessCluster.of(arguments -> version.apply(withFlags(arguments)), folder, NODES);
     cluster.startAll();
     cluster.awaitReady();
     ProcessCluster.await("the level of the release", () -> usesLevel(RELEASED_LEVEL));
@@ -163,9 +194,10 @@ class UpgradeProcessTest {
     return builder;
   }
 
-  private List<String> withSecurity(List<String> arguments) {
+  private List<String> withFlags(List<String> arguments) {
     boolean isFirst = arguments.contains("--data=" + cluster.data(0));
     List<String> all = new ArrayList<>(arguments);
+    all.addAll(flags);
     tls.ifPresent(
         files ->
             all.addAll(

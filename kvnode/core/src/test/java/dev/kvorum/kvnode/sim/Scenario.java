@@ -63,7 +63,12 @@ public record Scenario(
     TRANSACTED(Feature.ADMINISTRATOR, Feature.TRANSACTIONS, Feature.BACKUPS, Feature.WATCHES),
     /** Half of its seeds have transactions. */
     RECORDED(Feature.ADMINISTRATOR, Feature.WATCHES, Feature.FULL_HISTORY),
-    RECOVERED(Feature.ADMINISTRATOR, Feature.LOST_SHARDS);
+    RECOVERED(Feature.ADMINISTRATOR, Feature.LOST_SHARDS),
+    /**
+     * Shards with many keys and an engine on disk split and merge all the time. Their copies are
+     * slow, nodes fall behind, and errors strike several nodes at once.
+     */
+    INTERRUPTED(Feature.ADMINISTRATOR);
 
     private final Set<Feature> features;
 
@@ -170,6 +175,11 @@ public record Scenario(
     return streams.kind() == Kind.LEADERLESS;
   }
 
+  /** Whether the administrator asks for little else than other numbers of shards. */
+  public boolean isMostlyResharded() {
+    return streams.kind() == Kind.INTERRUPTED;
+  }
+
   /** Whether a fault may cost a node its data: with its disk, or by a power failure. */
   public boolean mayLoseNodes() {
     return has(Feature.RELAXED_SYNC)
@@ -203,6 +213,9 @@ public record Scenario(
 
   /** The pretended time for each byte of a snapshot, a split or a merge. */
   public long nanosPerByte() {
+    if (isMostlyResharded()) {
+      return random("size").nextLong(MILLI / 10, MILLI / 2);
+    }
     return has(Feature.LARGE_DATA) ? (10L << random("size").nextInt(5)) * MILLI / 1_000 : 0;
   }
 

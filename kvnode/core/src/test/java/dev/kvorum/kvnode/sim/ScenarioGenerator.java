@@ -26,6 +26,9 @@ final class ScenarioGenerator {
   /** Half of the seeds have logs that hold only a second or two of writes. */
   private static final long LOG_BYTES_MIN = 512;
 
+  /** A slice of a copy or a sweep then has a single pair. */
+  private static final int SLICE_BYTES_MIN = 32;
+
   /** So small that leaders change while a snapshot is sent. */
   private static final int CHUNK_BYTES_MIN = 8;
 
@@ -75,16 +78,29 @@ final class ScenarioGenerator {
         features,
         shape,
         seconds * SECOND,
-        kind == Kind.LEADERLESS
-            ? 0
-            : load.nextInt(
-                3, Set.of(Kind.TRANSACTED, Kind.RECORDED, Kind.RECOVERED).contains(kind) ? 4 : 11),
-        kind == Kind.LEADERLESS ? 1 : load.nextInt(3, 9),
+        clients(load),
+        keys(load),
         limits(wal),
         wal,
         faults(shape),
         streams.of("fault rate").nextLong(100 * MILLI, SECOND),
         SimFaults.Honesty.HONEST);
+  }
+
+  /** A kind that has much other work gets few of the usual clients. */
+  private int clients(SplittableRandom load) {
+    return switch (kind) {
+      case LEADERLESS -> 0;
+      case TRANSACTED, RECORDED, RECOVERED, INTERRUPTED -> load.nextInt(3, 4);
+      case STEADY, RESHAPED, DECEIVED, BACKED_UP, COUNTED, COMPARED, ZONED -> load.nextInt(3, 11);
+    };
+  }
+
+  private int keys(SplittableRandom load) {
+    if (kind == Kind.INTERRUPTED) {
+      return load.nextInt(30, 60); // many of them are not written again during a copy
+    }
+    return kind == Kind.LEADERLESS ? 1 : load.nextInt(3, 9);
   }
 
   private Shape shape() {
@@ -119,7 +135,7 @@ final class ScenarioGenerator {
 
   /** Mostly memory: files make a run slower. */
   private EngineKind engine() {
-    return switch (streams.of("engine").nextInt(32)) {
+    return switch (streams.of("engine").nextInt(kind == Kind.INTERRUPTED ? 4 : 32)) {
       case 0, 1 -> EngineKind.ROCKSDB;
       case 2 -> EngineKind.LMDB;
       case 3 -> EngineKind.LEVELDB;
@@ -139,7 +155,8 @@ final class ScenarioGenerator {
         random.nextInt(100, 4000),
         Math.max(chunkBytesMin(), CHUNK_BYTES_MIN << random.nextInt(8)),
         DiskSpaceLimits.of(wal).clearBytes(),
-        Math.max(compares ? ENTRY_BYTES_MIN_WITH_COMPARISONS : 0, 8 * soft));
+        Math.max(compares ? ENTRY_BYTES_MIN_WITH_COMPARISONS : 0, 8 * soft),
+        SLICE_BYTES_MIN << streams.of("slices").nextInt(kind == Kind.INTERRUPTED ? 4 : 8));
   }
 
   private int chunkBytesMin() {
@@ -204,6 +221,7 @@ final class ScenarioGenerator {
       case LEADERLESS -> coin ? Stream.of(Fault.HELD_BACK) : Stream.empty();
       case COUNTED -> Stream.of(coin ? Fault.RETURNING_LEADER : Fault.DEAF_FOLLOWER);
       case TRANSACTED, RECORDED -> coin ? Stream.of(Fault.WALL_JUMP) : Stream.empty();
+      case INTERRUPTED -> Stream.of(Fault.SHARED_ERRORS, coin ? Fault.KILL : Fault.SLOW_BACKGROUND);
       case STEADY, RESHAPED, BACKED_UP, COMPARED, ZONED, RECOVERED -> Stream.empty();
     };
   }

@@ -254,6 +254,9 @@ public final class Simulation {
    */
   private void heal() {
     nemesis.stop();
+    if (context.scenario().isMostlyResharded()) { // slow copies serve only to meet the faults
+      nodes.forEach(node -> node.disk().faults().pretendSize(0));
+    }
     long healed = context.now();
     do {
       context.events().runUntil(context.now() + REQUESTS_AFTER_FAULTS_NANOS);

@@ -207,6 +207,8 @@ class SimulationTest {
           List.of("zones lost", "forwarded writes that left a lost leader"),
           Scenario.Kind.RECOVERED,
           List.of("shards fenced"),
+          Scenario.Kind.INTERRUPTED,
+          List.of("shards made", "merge done", "replicas rebuilt in place"),
           Scenario.Kind.RECORDED,
           List.of(
               "changes in sequence",

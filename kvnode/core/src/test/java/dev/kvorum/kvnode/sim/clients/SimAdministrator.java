@@ -43,11 +43,12 @@ public final class SimAdministrator {
   }
 
   public void begin() {
+    boolean isBusy =
+        context.scenario().isMostlyLeaderless() || context.scenario().isMostlyResharded();
     context
         .events()
         .after(
-            random.nextLong(
-                50 * MILLI, context.scenario().isMostlyLeaderless() ? SECOND : 3 * SECOND),
+            random.nextLong(50 * MILLI, isBusy ? SECOND : 3 * SECOND),
             () -> {
               if (context.hasFaults()) {
                 SimNode node = MetaClient.someNode(nodes, random);
@@ -98,6 +99,9 @@ public final class SimAdministrator {
     SimNode other = nodes.get(random.nextInt(nodes.size()));
     if (context.scenario().isMostlyLeaderless() && random.nextBoolean()) {
       return move(map, other);
+    }
+    if (context.scenario().isMostlyResharded() && random.nextInt(8) > 0) {
+      return shards();
     }
     return switch (random.nextInt(context.scenario().isMostlyLeaderless() ? 7 : 11)) {
       case 0 -> Optional.of(new NodeCommand.NodeDrained(other.id()));

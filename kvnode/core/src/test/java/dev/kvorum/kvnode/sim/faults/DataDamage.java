@@ -19,6 +19,7 @@ import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.checkers.ConvergenceChecker;
 import dev.kvorum.kvnode.sim.world.EngineDamage;
 import dev.kvorum.kvnode.sim.world.SimNode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -77,12 +78,45 @@ final class DataDamage {
     if (random.nextBoolean() || !tryLasting(victim)) {
       later.accept(() -> victim.engines().damage().mend(replica));
     }
+    addDamage(victim, replica, kinds[random.nextInt(kinds.length)]);
+    return true;
+  }
+
+  /**
+   * Lets an error that passes strike a node and most others.
+   *
+   * @param later mends the damage
+   */
+  boolean shareErrors(SimNode victim, Consumer<Runnable> later) {
+    List<Long> shards =
+        victim.replicas().stream()
+            .map(RaftReplica::shard)
+            .filter(shard -> shard != ShardDescriptor.META && !isLeaderless(shard))
+            .filter(_ -> random.nextBoolean())
+            .toList();
+    EngineDamage.Kind[] kinds = EngineDamage.Kind.values();
+    EngineDamage.Kind kind = kinds[random.nextInt(kinds.length)];
+    List<Runnable> mends = new ArrayList<>();
+    for (SimNode node : nodes) {
+      if ((node == victim || random.nextInt(4) > 0) && !lasting.equals(Optional.of(node))) {
+        for (RaftReplica replica : node.replicas()) {
+          if (shards.contains(replica.shard())) {
+            addDamage(node, replica.id(), kind);
+            mends.add(() -> node.engines().damage().mend(replica.id()));
+          }
+        }
+      }
+    }
+    later.accept(() -> mends.forEach(Runnable::run));
+    return !mends.isEmpty();
+  }
+
+  private void addDamage(SimNode victim, long replica, EngineDamage.Kind kind) {
     if (victim.map().orElseThrow().level() < FeatureLevel.REPAIRS) {
       context.history().allowSuspects(); // as an unreadable replica is one at that level
     }
-    victim.engines().damage().add(replica, kinds[random.nextInt(kinds.length)]);
+    victim.engines().damage().add(replica, kind);
     hasStruck = true;
-    return true;
   }
 
   /**

@@ -79,5 +79,10 @@ public enum Fault {
   /** A node's disk hangs or crawls, for so long that the cluster acts on it. */
   SICK_DISK,
   /** Two nodes can't reach each other, in one direction or both, for as long. */
-  BROKEN_LINK
+  BROKEN_LINK,
+  /**
+   * The engines of several nodes fail at the same moment and for a while, as on shared storage. The
+   * error strikes the replicas of one shard, or of several.
+   */
+  SHARED_ERRORS
 }

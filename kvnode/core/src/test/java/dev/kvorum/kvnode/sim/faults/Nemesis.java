@@ -251,6 +251,8 @@ public final class Nemesis {
       case DAMAGED_ENGINE ->
           damage.damageEngine(
               victim, mend -> later(random.nextLong(100 * MILLI, 6 * SECOND), mend));
+      case SHARED_ERRORS ->
+          damage.shareErrors(victim, mend -> later(random.nextLong(50 * MILLI, SECOND), mend));
       case LOST_STATE ->
           damage.loseState(victim, () -> kill(victim, victim.disk()::kill))
               || kill(victim, victim.disk()::kill);

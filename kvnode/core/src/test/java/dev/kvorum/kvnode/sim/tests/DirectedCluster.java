@@ -172,6 +172,10 @@ public final class DirectedCluster implements AutoCloseable {
     return node.replica(shard()).orElseThrow();
   }
 
+  SimContext context() {
+    return context;
+  }
+
   RunTotals totals() {
     return context.totals();
   }

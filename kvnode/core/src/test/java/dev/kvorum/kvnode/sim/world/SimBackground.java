@@ -11,7 +11,7 @@ import java.util.SplittableRandom;
  */
 record SimBackground(SimNode node, SplittableRandom random) {
 
-  /** Slices of splits are counted as full, and are far larger than any shard here. */
+  /** A slice is counted as full, although it may be far larger than any shard here. */
   private static final long STEP_BYTES_MAX = 4 << 10;
 
   /**

@@ -1,0 +1,74 @@
+package dev.kvorum.kvnode.sim.tests;
+
+import dev.kvorum.kvnode.engine.EngineKind;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** One run of {@link FaultSweepTest}: an operation, and the faults that strike at its steps. */
+record SweepCase(Setting setting, List<Strike> strikes) {
+
+  /**
+   * @param hasLateNode whether a node is down when the operation begins, and comes back so far
+   *     behind that it needs a snapshot
+   */
+  record Setting(SweptOperation operation, EngineKind engine, boolean hasLateNode) {
+    @Override
+    public String toString() {
+      return operation + "-" + engine + (hasLateNode ? "-late" : "");
+    }
+  }
+
+  /**
+   * @param step the number of a step in the run without faults
+   */
+  record Strike(int step, Fault fault, Scope scope) {
+    @Override
+    public String toString() {
+      return step + "-" + fault + "-" + scope;
+    }
+  }
+
+  /** Each fault passes after a moment. */
+  enum Fault {
+    /** Strikes the shard that gives keys away: the parent or the donor. */
+    READ_ERROR_IN_SOURCE,
+    /** Strikes the shard that takes keys over: the child or the receiver. */
+    READ_ERROR_IN_TARGET,
+    /** Stops the writes of the node's whole store, as an error in RocksDB does. */
+    WRITE_ERROR,
+    KILL,
+    POWER_CUT,
+    FULL_DISK
+  }
+
+  enum Scope {
+    ONE_NODE,
+    MAJORITY,
+    ALL_NODES
+  }
+
+  /** Reads what {@link #toString} has written. */
+  static SweepCase parse(String name) {
+    List<String[]> parts = Stream.of(name.split("/")).map(part -> part.split("-")).toList();
+    String[] first = parts.getFirst();
+    return new SweepCase(
+        new Setting(
+            SweptOperation.valueOf(first[0]), EngineKind.valueOf(first[1]), first.length > 2),
+        parts.stream()
+            .skip(1)
+            .map(
+                words ->
+                    new Strike(
+                        Integer.parseInt(words[0]),
+                        Fault.valueOf(words[1]),
+                        Scope.valueOf(words[2])))
+            .toList());
+  }
+
+  /** For example {@code SPLIT-ROCKSDB-late/17-KILL-MAJORITY}. */
+  @Override
+  public String toString() {
+    return setting + strikes.stream().map(each -> "/" + each).collect(Collectors.joining());
+  }
+}

@@ -137,6 +137,7 @@ class ReleasedDataTest {
   /** TTLs go on by the wall clock in a backup, and those of these backups end in December 2036. */
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void backupsOfAReleaseAreRestored(Release release) throws Exception {
     unpack(release.data);
     start(folder.resolve("cluster"));

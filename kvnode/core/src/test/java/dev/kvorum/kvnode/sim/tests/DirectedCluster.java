@@ -168,7 +168,7 @@ public final class DirectedCluster implements AutoCloseable {
     return map().shardsOf(ClusterState.DEFAULT_KEYSPACE);
   }
 
-  RaftReplica replica(SimNode node) {
+  public RaftReplica replica(SimNode node) {
     return node.replica(shard()).orElseThrow();
   }
 
@@ -414,7 +414,7 @@ public final class DirectedCluster implements AutoCloseable {
   }
 
   /** Asks for a number of shards; the coordinator then splits and merges. */
-  void reshard(int shards) {
+  public void reshard(int shards) {
     reshard(ClusterState.DEFAULT_KEYSPACE, shards);
   }
 

@@ -1,5 +1,6 @@
 # Runs the parts of .ci/run and .ci/full. A script that sources this file defines the functions "parts" and "usage", and a function
 # part_NAME for each part that does more than run Java tests. A part such as e2e-scale may also share the function part_e2e.
+# The script may name one part in $beside_others, which then takes the processor time that the later parts leave.
 
 root=$PWD
 script=.ci/${0##*/}
@@ -33,7 +34,10 @@ run_parts() { # run_parts FOLDER-OF-LOGS ARGUMENT...
   prepare_folders
   trap finish EXIT
   trap 'exit 130' INT TERM HUP
-  for part in $planned; do run_part "$part"; done
+  for part in $planned; do
+    if [ "$part" = "${beside_others:-}" ] && [[ $planned != *"$part " ]]; then begin_beside; else run_part; fi
+  done
+  [ -z "$beside" ] || await_beside
   [ -z "$failed" ]
 }
 
@@ -76,7 +80,8 @@ prepare_folders() {
   mkdir "$logs"
   scratch=$(mktemp -d)
   trap 'rm -rf "$scratch"' EXIT
-  failed='' running=''
+  mkdir "$scratch/copies"
+  failed='' running='' beside=''
   # A private index notes the checkout as it is now, so all copies of this run are equal.
   GIT_INDEX_FILE=$scratch/index git read-tree HEAD
   GIT_INDEX_FILE=$scratch/index git add --all
@@ -92,24 +97,46 @@ enter_copy() {
   cd "$copy" || exit
 }
 
-# The part gets a process group, so that an interrupted run can end all its processes.
+# A part gets a process group, so that an interrupted run can end all its processes.
 run_part() {
-  local part=$1 since=$SECONDS result=passed
+  local since=$SECONDS
   printf '\n== %s (at %d s)\n' "$part" "$SECONDS"
   set -m
   # tee outlives a TERM, so that the part's processes can still print while they clean up.
-  (call_part > >(trap '' TERM; exec tee "$logs/$part.log") 2>&1) </dev/null 9>&- &
+  (call_part build > >(trap '' TERM; exec tee "$logs/$part.log") 2>&1) </dev/null 9>&- &
   running=$!
   set +m
-  wait "$running" || { result=FAILED; failed+=" $part"; }
-  end_processes
-  keep_reports "$part"
-  results+=$(printf '%s in %4d s: %s' $result $((SECONDS - since)) "$part")$'\n'
+  await_part "$since"
 }
 
-call_part() {
+# This part has a copy of its own and the lowest priority, and prints only to its log.
+begin_beside() {
+  printf '\n== %s runs beside the other parts\n' "$part"
+  set -m
+  (renice -n 19 -p "$(exec sh -c 'echo $PPID')"; call_part beside) >"$logs/$part.log" 2>&1 </dev/null 9>&- &
+  beside=$!
+  set +m
+}
+
+# Its time in the summary is how long the run has waited for it.
+await_beside() {
+  part=$beside_others running=$beside beside=''
+  printf '\n== waiting for %s (at %d s)\n' "$part" "$SECONDS"
+  await_part "$SECONDS"
+}
+
+await_part() { # await_part SINCE
+  local result=passed
+  wait "$running" || { result=FAILED; failed+=" $part"; }
+  end_processes "$running"
+  running=''
+  keep_reports "$part"
+  results+=$(printf '%s in %4d s: %s' $result $((SECONDS - $1)) "$part")$'\n'
+}
+
+call_part() { # call_part COPY
   local function
-  enter_copy build
+  enter_copy "$1"
   for function in "part_${part//-/_}" "part_${part%%-*}" java_tests; do
     if declare -F "$function" >/dev/null; then break; fi
   done
@@ -118,15 +145,14 @@ call_part() {
 }
 
 # The processes may have to clean up first, so they get two minutes.
-end_processes() {
+end_processes() { # end_processes GROUP
   local waited=0
-  [ -n "$running" ] || return 0
-  kill -- "-$running" 2>/dev/null || true
-  while has_processes "$running"; do
-    [ $((waited += 1)) -le 120 ] || { kill -9 -- "-$running" 2>/dev/null || true; break; }
+  [ -n "$1" ] || return 0
+  kill -- "-$1" 2>/dev/null || true
+  while has_processes "$1"; do
+    [ $((waited += 1)) -le 120 ] || { kill -9 -- "-$1" 2>/dev/null || true; break; }
     sleep 1
   done
-  running=''
 }
 
 # Processes that have ended don't count. In a container, nothing may ever collect them.
@@ -139,14 +165,15 @@ keep_reports() {
   while read -r report; do
     mkdir -p "$logs/$1/${report%/*}"
     mv "$scratch/copies/$report" "$logs/$1/$report"
-  done < <(cd "$scratch/copies" && find . \( -path '*/target/*-reports' -o -path '*/target/console' -o -path '*/target/e2e.log' \) -prune -print)
+  done < <(cd "$scratch/copies" && find . -path ./beside -prune -o \( -path '*/target/*-reports' -o -path '*/target/console' -o -path '*/target/e2e.log' \) -prune -print)
 }
 
 finish() {
   local outcome=$?
   trap '' INT TERM HUP PIPE
   set +e # a failure of the summary must not change the exit code, or keep Kubernetes running
-  end_processes
+  end_processes "$running"
+  end_processes "$beside"
   stop_kubernetes
   summarize "$outcome"
   exec 9>&- # the next run needn't wait until the copies are deleted

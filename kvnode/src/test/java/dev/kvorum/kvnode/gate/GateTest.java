@@ -119,6 +119,17 @@ class GateTest {
     assertEquals("the last line\n", Files.readString(checkout.resolve("target/ci/first.log")));
   }
 
+  /** Each of the two parts goes on only when the other one has begun. */
+  @Test
+  @Timeout(100)
+  void aPartBesideTheOthersRunsAtTheSameTimeAndItsFailureCounts() throws Exception {
+    String meet = "touch $scratch/%s; until [ -e $scratch/%s ]; do sleep 0.1; done; ";
+    write("first.txt", meet.formatted("one", "other") + "sleep 1; false");
+    write("second.txt", meet.formatted("other", "one"));
+    assertEquals(2, run(1, "beside_others=first .ci/run first second").size());
+    assertSays("To repeat what failed: .ci/run first\n");
+  }
+
   @Test
   void aPartThatCannotRunFailsUnlessItMayBeLeftOut() throws Exception {
     assertEquals(List.of(), run(1, "IMPOSSIBLE=unit .ci/run"));

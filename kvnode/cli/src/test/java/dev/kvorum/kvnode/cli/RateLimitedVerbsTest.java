@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.client.http.ScriptedServer;
+import dev.kvorum.kvnode.cli.shell.RateLimitRetry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +24,18 @@ class RateLimitedVerbsTest {
           "429 Too Many Requests\r\nRetry-After: 30",
           "application/problem+json",
           "{\"type\":\"urn:kvorum:problem:rate-limited\",\"title\":\"Limited\"}");
+
+  private final Duration usualPause = RateLimitRetry.pause();
+
+  @BeforeEach
+  void shortenThePause() {
+    RateLimitRetry.setPause(Duration.ofMillis(1));
+  }
+
+  @AfterEach
+  void restoreThePause() {
+    RateLimitRetry.setPause(usualPause);
+  }
 
   @Test
   void aScanWaitsBeyondItsTimeout() throws IOException {
@@ -39,8 +54,7 @@ class RateLimitedVerbsTest {
     script.add(lines("{\"status\":201,\"etag\":\"\\\"7\\\"\"}\n{\"lines\":1,\"failed\":0}\n"));
     Path file = Files.writeString(folder.resolve("rows.csv"), "key,value\na,1\n");
     try (var server = new ScriptedServer(script.toArray(String[]::new))) {
-      Typed typed =
-          Typed.with("KVORUM_ENDPOINTS", server.url()).importRateLimitPause(Duration.ofMillis(1));
+      Typed typed = Typed.with("KVORUM_ENDPOINTS", server.url());
       assertEquals(0, typed.run("import", file.toString(), "--json"), typed.err());
       assertEquals("{\"written\":1,\"rejected\":0}\n", typed.out());
     }

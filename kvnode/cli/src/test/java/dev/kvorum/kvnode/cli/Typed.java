@@ -2,13 +2,11 @@ package dev.kvorum.kvnode.cli;
 
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.NodeProgram;
-import dev.kvorum.kvnode.cli.shell.RateLimitRetry;
 import dev.kvorum.kvnode.node.SalvagedDisk;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -24,7 +22,6 @@ public final class Typed {
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
   private byte[] in = {};
   private NodeProgram program = NO_PROGRAM;
-  private Duration importRateLimitPause = RateLimitRetry.PAUSE;
 
   public static Typed with(String variable, String value) {
     Typed typed = new Typed();
@@ -47,11 +44,6 @@ public final class Typed {
     return this;
   }
 
-  Typed importRateLimitPause(Duration pause) {
-    importRateLimitPause = pause;
-    return this;
-  }
-
   public int run(String... args) {
     return Kv.run(args, terminal(), program);
   }
@@ -61,9 +53,7 @@ public final class Typed {
         new ByteArrayInputStream(in),
         new PrintStream(out, true, StandardCharsets.UTF_8),
         new PrintStream(err, true, StandardCharsets.UTF_8),
-        environment,
-        false,
-        importRateLimitPause);
+        environment);
   }
 
   public byte[] outBytes() {

@@ -33,7 +33,7 @@ final class RecordBuffer {
   static final int HARD_STATE_BYTES = FrameCrc.FRAME_BYTES + 3 * Long.BYTES;
 
   /** Follows the base of a replica that has a {@link Dependency}. Versions before 0.6.0 skip it. */
-  static final int DEPENDENCY_BYTES = 3 * Long.BYTES;
+  private static final int DEPENDENCY_BYTES = 3 * Long.BYTES;
 
   private static final int BASE_FIXED_BYTES =
       FrameCrc.FRAME_BYTES + 1 + 5 * Long.BYTES + 2 * Integer.BYTES + Short.BYTES;
@@ -53,14 +53,16 @@ final class RecordBuffer {
   }
 
   static int bytesOf(LogBase logBase, Optional<Dependency> dependency) {
-    return bytesOf(logBase) + (dependency.isPresent() ? DEPENDENCY_BYTES : 0);
+    return mostBytesOf(logBase) - (dependency.isPresent() ? 0 : DEPENDENCY_BYTES);
   }
 
-  static int bytesOf(LogBase logBase) {
+  /** The size of a base with a dependency. */
+  static int mostBytesOf(LogBase logBase) {
     return BASE_FIXED_BYTES
         + Long.BYTES
             * (logBase.membership().voters().size() + logBase.membership().learners().size())
-        + logBase.stateCode().getBytes(StandardCharsets.UTF_8).length;
+        + logBase.stateCode().getBytes(StandardCharsets.UTF_8).length
+        + DEPENDENCY_BYTES;
   }
 
   static int bytesOfTombstones(int count) {

@@ -18,11 +18,7 @@ sealed interface WalRequest {
 
     @Override
     public int bytes() {
-      int base =
-          append
-              .base()
-              .map(next -> RecordBuffer.bytesOf(next) + RecordBuffer.DEPENDENCY_BYTES)
-              .orElse(0);
+      int base = append.base().map(RecordBuffer::mostBytesOf).orElse(0);
       int state = append.hardState().isPresent() ? RecordBuffer.HARD_STATE_BYTES : 0;
       return Math.addExact(base + state, EntryChunks.bytes(append.entries()));
     }

@@ -31,7 +31,7 @@ record ImportRun(
    * @throws CommandFailedException where it ended early; its advice says where to go on
    */
   Result write(RowReader rows, long firstLine, OptionalLong lines, Rejects rejects) {
-    ImportState state = new ImportState(firstLine, commandEnvironment.importRateLimitPause());
+    ImportState state = new ImportState(firstLine);
     ImportProgress progress = new ImportProgress(state, lines, commandEnvironment.err());
     RowDistributor distributor =
         new RowDistributor(endpoints, keyspace, LineKind.PUT, connections, state, rejects);

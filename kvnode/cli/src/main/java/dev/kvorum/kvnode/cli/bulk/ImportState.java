@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.cli.bulk;
 
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.RateLimitRetry;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +17,6 @@ import java.util.concurrent.locks.LockSupport;
 final class ImportState {
 
   private final ImportCheckpoint checkpoint;
-  private final Duration rateLimitPause;
   private final AtomicLong written = new AtomicLong();
   private final Map<Object, String> waitsFor = new ConcurrentHashMap<>();
   private final CountDownLatch stopped = new CountDownLatch(1);
@@ -25,10 +25,8 @@ final class ImportState {
 
   /**
    * @param firstLine that is to be written
-   * @param rateLimitPause how long a sender waits after a node has answered 429
    */
-  ImportState(long firstLine, Duration rateLimitPause) {
-    this.rateLimitPause = rateLimitPause;
+  ImportState(long firstLine) {
     checkpoint = new ImportCheckpoint(firstLine);
   }
 
@@ -100,7 +98,7 @@ final class ImportState {
   }
 
   void pauseForRateLimit() {
-    pause(rateLimitPause);
+    pause(RateLimitRetry.pause());
   }
 
   /** Returns early where the import ends. */

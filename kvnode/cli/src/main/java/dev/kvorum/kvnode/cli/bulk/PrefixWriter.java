@@ -5,7 +5,6 @@ import dev.kvorum.kvnode.cli.format.Content;
 import dev.kvorum.kvnode.cli.format.Row;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.RateLimitRetry;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import java.io.IOException;
@@ -32,7 +31,7 @@ final class PrefixWriter implements LineListener {
   private final LiveKeyspace keyspace;
   private final LineKind kind;
   private final InstantSource clock;
-  private final ImportState state = new ImportState(1, RateLimitRetry.PAUSE);
+  private final ImportState state = new ImportState(1);
   private final AtomicLong existing = new AtomicLong();
   private long sent;
   private long expired;

@@ -10,7 +10,6 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
@@ -20,16 +19,13 @@ import java.util.Optional;
  *
  * @param ownsProcess whether the command is all that this process runs, so that it may take over
  *     its signals and children
- * @param importRateLimitPause how long {@code kv import} waits after a node has answered 429; tests
- *     shorten it
  */
 public record CommandEnvironment(
     InputStream in,
     PrintStream out,
     PrintStream err,
     Map<String, String> environment,
-    boolean ownsProcess,
-    Duration importRateLimitPause) {
+    boolean ownsProcess) {
 
   /** The launcher sets it, which costs nothing; asking the JDK loads a line editor. */
   private static final String OUT_IS_SCREEN = "KV_OUT_IS_SCREEN";
@@ -40,7 +36,7 @@ public record CommandEnvironment(
   /** For a command that runs inside another program. */
   public CommandEnvironment(
       InputStream in, PrintStream out, PrintStream err, Map<String, String> environment) {
-    this(in, out, err, environment, false, RateLimitRetry.PAUSE);
+    this(in, out, err, environment, false);
   }
 
   /** The environment of this process. */
@@ -52,8 +48,7 @@ public record CommandEnvironment(
         new CheckedPrintStream(out),
         new PrintStream(err, true, StandardCharsets.UTF_8),
         System.getenv(),
-        true,
-        RateLimitRetry.PAUSE);
+        true);
   }
 
   /** Why output was lost; empty where all was written, or where its reader has closed it. */

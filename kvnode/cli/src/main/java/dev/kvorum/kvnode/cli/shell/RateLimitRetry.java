@@ -7,9 +7,19 @@ import java.util.function.Supplier;
 
 /** Lets a command with many requests wait for its user's rate limit, also beyond its timeout. */
 public final class RateLimitRetry {
-  public static final Duration PAUSE = Duration.ofSeconds(1);
+  private static volatile Duration pause = Duration.ofSeconds(1);
 
   private RateLimitRetry() {}
+
+  /** How long a command waits after a node has answered 429. */
+  public static Duration pause() {
+    return pause;
+  }
+
+  /** Tests shorten the pause. */
+  public static void setPause(Duration other) {
+    pause = other;
+  }
 
   static <T> T call(Supplier<T> call) {
     while (true) {
@@ -19,7 +29,7 @@ public final class RateLimitRetry {
         if (!failed.is("rate-limited")) {
           throw failed;
         }
-        LockSupport.parkNanos(PAUSE.toNanos());
+        LockSupport.parkNanos(pause.toNanos());
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.hosting;
 
+import dev.kvorum.kvnode.log.Dependency;
 import dev.kvorum.kvnode.log.LogBase;
 import dev.kvorum.kvnode.shard.machine.ChildOrigin;
 import java.util.Optional;
@@ -16,6 +17,10 @@ record Ancestry(Optional<LogBase> recovered, Optional<Split> split) {
   record Split(ChildOrigin origin, LocalReplica parent) {
     LogBase.Parent inParent() {
       return new LogBase.Parent(parent.replica(), origin.index());
+    }
+
+    Dependency dependency() {
+      return Dependency.onParent(inParent());
     }
   }
 

@@ -97,7 +97,7 @@ record LineageExecutor(
   private Origin prepareChild(LocalReplica child, Ancestry.Split split) {
     ChildOrigin childOrigin = split.origin();
     HashRange range = childOrigin.child().range();
-    Engine parent = checked(child, split.parent(), Dependency.onParent(split.inParent()));
+    Engine parent = checked(child, split.parent(), split.dependency());
     child
         .engine()
         .begin(
@@ -151,7 +151,7 @@ record LineageExecutor(
     LocalReplica donor = lineage.ofShard(absorb.donor()).orElseThrow();
     var keyTransfer = transferFrom(donor, absorb.frozenIndex(), absorb.range());
     LocalReplica receiver = lineage.withEngine(target).orElseThrow();
-    var dependency = new Dependency(donor.replica(), absorb.frozenIndex(), batch.appliedIndex());
+    Dependency dependency = onDonor(absorb, batch.appliedIndex()).orElseThrow();
     receiver
         .engine()
         .begin(batch, keyTransfer, source(checked(receiver, donor, dependency), absorb.range()));

@@ -302,11 +302,11 @@ final class LocalLineage implements HostingPlanner.Lineage {
     long child = replica.getAsLong();
     var split = new Ancestry.Split(childOrigin, parent);
     if (!hasLived(child)) {
-      dependencies.note(child, Dependency.onParent(split.inParent()));
+      dependencies.note(child, split.dependency());
       change(child, known -> known.awaiting(split));
     } else if (find(child).filter(LocalReplica::isWithoutState).isPresent()
         && dependencies.of(parent.replica()).filter(on -> on.source() == child).isEmpty()) {
-      dependencies.note(child, Dependency.onParent(split.inParent()));
+      dependencies.note(child, split.dependency());
       dependencies.write(child);
     }
   }

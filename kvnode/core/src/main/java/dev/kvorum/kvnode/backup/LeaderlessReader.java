@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.shard.leaderless.LeaderlessStore;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
@@ -24,7 +25,8 @@ public final class LeaderlessReader {
 
   private static final long REFRESH_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long PAGE_NANOS = Duration.ofSeconds(5).toNanos();
-  private static final int PAGE_ROWS_MAX = 2048;
+  private static final StepSize PAGE_ROWS_MAX =
+      new StepSize("rows of a leaderless backup", 2048, 1);
 
   /** As for the scan of a client: the largest rows of several shards are merged. */
   private static final int GATHERED_BYTES = 6 << 20;
@@ -55,7 +57,7 @@ public final class LeaderlessReader {
             new KeyRange(request.from(), KeyRange.ALL.end()),
             Direction.FORWARD,
             Consistency.LINEARIZABLE,
-            PAGE_ROWS_MAX,
+            PAGE_ROWS_MAX.get(),
             bytesMax);
     return switch (store.scanById(request.keyspace(), scan, node.clock().nanos() + PAGE_NANOS)) {
       case ScanResult.Page page -> new CutReply.Page(withSum(page, request).encode());

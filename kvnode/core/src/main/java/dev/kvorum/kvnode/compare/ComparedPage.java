@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.EngineKeys;
@@ -28,7 +29,7 @@ final class ComparedPage {
   /** All replicas read at the same moment, and requests wait for the processor meanwhile. */
   static final int PAIRS_MAX = 1024;
 
-  private static final int BYTES_MAX = 1 << 20;
+  private static final StepSize BYTES_MAX = new StepSize("bytes of a compared page", 1 << 20, 32);
   private static final byte[] NO_KEY = {};
 
   private final View view;
@@ -84,7 +85,7 @@ final class ComparedPage {
       while (pairs.hasNext()) {
         KeyValue pair = pairs.next();
         if (EngineKeys.belongsTo(range, pair.key())) {
-          if (count++ == request.pairsMax() || bytes >= BYTES_MAX) {
+          if (count++ == request.pairsMax() || bytes >= BYTES_MAX.get()) {
             return Optional.of(pair);
           }
           bytes += pair.key().length + pair.value().length;

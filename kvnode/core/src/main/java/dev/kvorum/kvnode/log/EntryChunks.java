@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.log;
 
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.raft.Entry;
 import java.util.List;
 
@@ -10,7 +11,8 @@ import java.util.List;
 final class EntryChunks {
 
   /** Maximum size of a record, unless it is a single larger entry. */
-  static final int RECORD_BYTES_MAX = 128 << 10;
+  static final StepSize RECORD_BYTES_MAX =
+      new StepSize("bytes of a record of entries", 128 << 10, 64);
 
   static final int ENTRY_BYTES = Long.BYTES + 1 + Integer.BYTES;
 
@@ -24,7 +26,7 @@ final class EntryChunks {
     long bytes = (long) RECORD_BYTES + bytesOf(entries.get(from));
     while (to < entries.size()) {
       bytes += bytesOf(entries.get(to));
-      if (bytes > RECORD_BYTES_MAX) {
+      if (bytes > RECORD_BYTES_MAX.get()) {
         break;
       }
       to++;

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.log;
 
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.raft.Invariant;
 import java.io.IOException;
 
@@ -8,7 +9,8 @@ import java.io.IOException;
  */
 final class SegmentRewrite {
 
-  private static final int BUFFER_BYTES = 256 << 10;
+  private static final StepSize BUFFER_BYTES =
+      new StepSize("bytes rewritten together", 256 << 10, 256);
 
   private final DiskFile from;
   private final String path;
@@ -24,7 +26,7 @@ final class SegmentRewrite {
 
   long write(Segment into) throws IOException {
     var scan = new SegmentScan(from, path, header.generation(), end);
-    var buffer = new RecordBuffer((int) Math.min(BUFFER_BYTES, end));
+    var buffer = new RecordBuffer((int) Math.min(BUFFER_BYTES.get(), end));
     buffer.begin(into);
     while (scan.advance()) {
       buffer.copy(scan.type(), scan.version(), scan.payload());

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.log;
 
+import dev.kvorum.kvnode.engine.StepSize;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -7,7 +8,8 @@ import java.nio.ByteOrder;
 /** Reads a segment record by record, up to the first byte that is not part of a valid one. */
 final class SegmentScan {
 
-  private static final int WINDOW_BYTES = 256 << 10;
+  private static final StepSize WINDOW_BYTES =
+      new StepSize("bytes read from a segment", 256 << 10, 32);
 
   private final DiskFile file;
   private final String path;
@@ -101,7 +103,7 @@ final class SegmentScan {
   }
 
   private ByteBuffer window(int bytes) {
-    return ByteBuffer.allocate(Math.max(bytes, (int) Math.min(WINDOW_BYTES, limit)))
+    return ByteBuffer.allocate(Math.max(bytes, (int) Math.min(WINDOW_BYTES.get(), limit)))
         .order(ByteOrder.LITTLE_ENDIAN)
         .limit(0);
   }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.log;
 
+import dev.kvorum.kvnode.engine.StepSize;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -12,7 +13,8 @@ import java.util.concurrent.Executor;
  */
 final class SpareSegments {
 
-  private static final int STEP_BYTES = 1 << 20;
+  private static final StepSize STEP_BYTES =
+      new StepSize("bytes added to a spare segment", 1 << 20, 2048);
 
   /**
    * Size of the first segment: small enough to be allocated and forced in milliseconds, large
@@ -113,7 +115,7 @@ final class SpareSegments {
   /** Does one step of allocating a spare; returns whether there is more to do. */
   boolean prepare() throws IOException {
     if (growing.isPresent()) {
-      grow(growing.get(), STEP_BYTES);
+      grow(growing.get(), STEP_BYTES.get());
     } else if (wanted()) {
       if (affordsSegment()) {
         String path = nextPath();

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.log;
 
+import dev.kvorum.kvnode.engine.StepSize;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -10,7 +11,8 @@ import java.nio.ByteOrder;
  */
 final class SyncMarkSearch {
 
-  private static final int WINDOW_BYTES = 1 << 20;
+  private static final StepSize WINDOW_BYTES =
+      new StepSize("bytes searched for a mark", 1 << 20, 32);
 
   private final DiskFile file;
   private final long generation;
@@ -28,7 +30,8 @@ final class SyncMarkSearch {
     long size = file.size();
     long highest = end;
     var window =
-        ByteBuffer.allocate((int) Math.min(WINDOW_BYTES, size)).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer.allocate((int) Math.min(WINDOW_BYTES.get(), size))
+            .order(ByteOrder.LITTLE_ENDIAN);
     for (long at = end; at + RecordBuffer.MARK_BYTES <= size; ) {
       window.clear();
       int read = file.read(window, at);

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.log;
 
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import java.io.Closeable;
@@ -32,7 +33,8 @@ public final class Wal implements Closeable {
   static final String DIRECTORY = "wal";
   static final String SEGMENT_SUFFIX = ".seg";
   static final String SPARE_PREFIX = "spare-";
-  private static final int READ_BYTES = 1 << 20;
+  private static final StepSize READ_BYTES =
+      new StepSize("bytes of entries read at a start", 1 << 20, 32);
 
   private final Segments segments;
   private final ReplicaLogs replicaLogs;
@@ -139,7 +141,7 @@ public final class Wal implements Closeable {
   public RecoveredReplica withMemberships(RecoveredReplica log) {
     List<Entry> found = new ArrayList<>();
     for (long next = log.base().position().index() + 1; next <= log.lastIndex(); ) {
-      List<Entry> entries = read(log.replica(), next, READ_BYTES);
+      List<Entry> entries = read(log.replica(), next, READ_BYTES.get());
       entries.stream().filter(entry -> entry.kind() == EntryKind.MEMBERSHIP).forEach(found::add);
       next = entries.getLast().index() + 1;
     }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.watch;
 
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.fair.FairPool;
 import dev.kvorum.kvnode.fair.PoolSize;
 import dev.kvorum.kvnode.heap.HeapAccount;
@@ -37,7 +38,7 @@ record WatchMemory(
   static final int READER_BYTES = 24 << 10;
 
   /** Keys and values at which a page is cut off. */
-  static final int PAGE_BYTES_MAX = 64 << 10;
+  static final StepSize PAGE_BYTES_MAX = new StepSize("bytes of a page of changes", 64 << 10, 32);
 
   /** A page while it is read: it may end with the largest value, which is copied twice. */
   static final int READ_BYTES = 3 << 20;

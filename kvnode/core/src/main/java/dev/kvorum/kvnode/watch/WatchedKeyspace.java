@@ -116,7 +116,7 @@ record WatchedKeyspace(WatchContext context, String name, long id, WatchedChange
   ChangesResult readChanges(List<WatchPosition> positions, KeyRange keys) {
     var request =
         new ChangesRequest(
-            positions, keys, changes, context.limits().rowsMax(), WatchMemory.PAGE_BYTES_MAX);
+            positions, keys, changes, context.limits().rowsMax(), WatchMemory.PAGE_BYTES_MAX.get());
     return context.store().changes(name, request, after(ChangesRequest.CONFIRM_NANOS));
   }
 
@@ -128,7 +128,7 @@ record WatchedKeyspace(WatchContext context, String name, long id, WatchedChange
             Direction.FORWARD,
             Consistency.LINEARIZABLE,
             context.limits().rowsMax(),
-            WatchMemory.PAGE_BYTES_MAX);
+            WatchMemory.PAGE_BYTES_MAX.get());
     return context.store().scan(name, request, after(REQUEST_NANOS));
   }
 

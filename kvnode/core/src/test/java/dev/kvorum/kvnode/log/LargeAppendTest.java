@@ -28,7 +28,7 @@ class LargeAppendTest {
       new WalOptions(1 << 20, 4 << 10, 1 << 10, 0, SyncPolicy.ALWAYS);
 
   /** Each entry is a record of its own. */
-  private static final List<Entry> SIX = commands(1, 6, 1, EntryChunks.RECORD_BYTES_MAX);
+  private static final List<Entry> SIX = commands(1, 6, 1, EntryChunks.RECORD_BYTES_MAX.get());
 
   /** More than the number of writes that an append needs. */
   private static final int WRITES_MAX = 20;

@@ -203,7 +203,7 @@ public final class Simulation {
    * @param text gets a readable trace, or {@link Trace#SILENT}
    */
   public static Result run(Scenario scenario, Appendable text) {
-    return new Simulation(scenario, text).run();
+    return DrawnStepSizes.during(scenario.streams(), () -> new Simulation(scenario, text).run());
   }
 
   private Result run() {

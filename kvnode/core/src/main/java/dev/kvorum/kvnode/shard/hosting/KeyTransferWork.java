@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.hosting;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.transfer.TransferSlice;
 import dev.kvorum.kvnode.engine.transfer.TransferringEngine;
 import dev.kvorum.kvnode.log.DiskSpaceMonitor;
@@ -40,7 +41,7 @@ final class KeyTransferWork {
   private static final int REPLICAS_MAX = 2;
 
   /** After so many slices a replica makes way for one that waits. */
-  private static final int SLICES_IN_A_ROW = 64;
+  private static final StepSize SLICES_IN_A_ROW = new StepSize("slices in a row", 64, 1);
 
   private static final long CHECK_INTERVAL_NANOS = 100_000_000;
 
@@ -244,7 +245,7 @@ final class KeyTransferWork {
     if (replica.isEngineFree()
         && localReplica.engine().hasRoom()
         && apply.getAsBoolean()
-        && (slices < SLICES_IN_A_ROW || !hasWaiting)) {
+        && (slices < SLICES_IN_A_ROW.get() || !hasWaiting)) {
       begin(localReplica, new Run(slices, clock.nanos() - begun));
     } else {
       underWay.remove(replica);

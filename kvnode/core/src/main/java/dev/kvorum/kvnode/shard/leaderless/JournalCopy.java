@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.leaderless.Round;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.JournalEntry;
@@ -24,8 +25,8 @@ import java.util.TreeSet;
  */
 record JournalCopy(OwnReplica own, long node, long[] known) {
 
-  private static final int KEYS_MAX = 1024;
-  static final int BYTES_MAX = 256 << 10;
+  private static final StepSize KEYS_MAX = new StepSize("keys fetched for a journal", 1024, 1);
+  static final StepSize BYTES_MAX = new StepSize("bytes fetched for a journal", 256 << 10, 16);
 
   /**
    * Reads up to the end that the journal has now.
@@ -70,9 +71,9 @@ record JournalCopy(OwnReplica own, long node, long[] known) {
     ShardDescriptor shard = own.shard();
     int done = 0;
     while (done < keys.size()) {
-      List<byte[]> asked = keys.subList(done, Math.min(done + KEYS_MAX, keys.size()));
+      List<byte[]> asked = keys.subList(done, Math.min(done + KEYS_MAX.get(), keys.size()));
       ReplicaReply reply =
-          ask(new ReplicaRequest.GetValues(shard.id(), shard.epoch(), BYTES_MAX, asked));
+          ask(new ReplicaRequest.GetValues(shard.id(), shard.epoch(), BYTES_MAX.get(), asked));
       if (!(reply instanceof ReplicaReply.Found(long _, List<RegisterValue> values))
           || !own.copy(rows(asked, values))) {
         return false;

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.leaderless.Round;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
@@ -43,17 +44,20 @@ record LeaderlessScan(
   private static final byte[] NO_DIGEST = {};
 
   /** So many rows are looked at together at least, as most may be deleted. */
-  private static final int ROWS_MIN = 256;
+  private static final StepSize ROWS_MIN = new StepSize("first rows of a leaderless scan", 256, 1);
 
-  private static final int ROWS_MAX = 16 << 10;
+  private static final StepSize ROWS_MAX =
+      new StepSize("later rows of a leaderless scan", 16 << 10, 1);
 
   /** Then the page ends, with or without rows, and the client gets a cursor. */
-  private static final int DELETED_MAX = 16 << 10;
+  private static final StepSize DELETED_MAX =
+      new StepSize("deleted rows of a leaderless page", 16 << 10, 1);
 
   /** Keys of a page on which the replicas differ: each waits for a disk. */
-  private static final int REPAIRS_MAX = 32;
+  private static final StepSize REPAIRS_MAX = new StepSize("repairs for a leaderless page", 32, 1);
 
-  private static final int BYTES_MAX = 1 << 20;
+  private static final StepSize BYTES_MAX =
+      new StepSize("later bytes of a leaderless scan", 1 << 20, 16);
 
   @Override
   public Attempt<ScanResult> send(List<ShardDescriptor> shards, int attempt, long deadlineNanos) {
@@ -80,7 +84,7 @@ record LeaderlessScan(
       ShardDescriptor shard, ScanRequest part, ScanMemory.Reservation memory, long deadlineNanos) {
     KeyRange rest = part.range();
     // A listing drops all rows of a folder but one.
-    int rowsMin = part.projection().hasFolders() ? 1 : ROWS_MIN;
+    int rowsMin = part.projection().hasFolders() ? 1 : ROWS_MIN.get();
     ScanRequest batch = part.with(Math.max(part.rowsMax(), rowsMin), part.bytesMax());
     int deleted = 0;
     long scanUntil = context.attemptUntil(deadlineNanos);
@@ -101,13 +105,14 @@ record LeaderlessScan(
       }
       deleted += page.get().rows().size();
       if (!after.isEmpty()
-          && (deleted >= DELETED_MAX || context.node().clock().nanos() - scanUntil >= 0)) {
+          && (deleted >= DELETED_MAX.get() || context.node().clock().nanos() - scanUntil >= 0)) {
         return new ShardScan.Deleted(shard.range(), page.get().rows().getLast().key());
       }
       rest = after;
       batch =
           batch.with(
-              Math.min(2 * batch.rowsMax(), ROWS_MAX), Math.min(2 * batch.bytesMax(), BYTES_MAX));
+              Math.min(2 * batch.rowsMax(), ROWS_MAX.get()),
+              Math.min(2 * batch.bytesMax(), BYTES_MAX.get()));
     }
     return new ShardScan.Rows(shard.range(), List.of(), ShardScan.Rest.NOTHING);
   }
@@ -224,7 +229,7 @@ record LeaderlessScan(
       for (byte[] key : keys) {
         if (covered.contains(key)) {
           Optional<RegisterValue> value = same(key, pages);
-          if (value.isEmpty() && repairs++ < REPAIRS_MAX) {
+          if (value.isEmpty() && repairs++ < REPAIRS_MAX.get()) {
             value = QuorumRead.readOnce(context, key, shard, nodes, until);
           }
           if (value.isEmpty()) {

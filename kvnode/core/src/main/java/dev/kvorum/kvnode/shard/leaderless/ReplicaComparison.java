@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.leaderless.Round;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RegisterCommand;
@@ -23,8 +24,9 @@ import java.util.function.BooleanSupplier;
  */
 final class ReplicaComparison {
 
-  private static final int ROWS_MAX = 1024;
-  private static final int BYTES_MAX = 256 << 10;
+  private static final StepSize ROWS_MAX = new StepSize("rows of a leaderless comparison", 1024, 1);
+  private static final StepSize BYTES_MAX =
+      new StepSize("bytes of a leaderless comparison", 256 << 10, 16);
   private static final int ATTEMPTS = 2;
 
   /** How long it rests after each page, as a multiple of the time that the page took. */
@@ -125,7 +127,9 @@ final class ReplicaComparison {
 
   private Optional<RegisterPage> ownPage(KeyRange range) {
     return here.whileOpen(
-            () -> reader.page(range, Direction.FORWARD, ROWS_MAX, BYTES_MAX, shard.epoch()))
+            () ->
+                reader.page(
+                    range, Direction.FORWARD, ROWS_MAX.get(), BYTES_MAX.get(), shard.epoch()))
         .flatMap(page -> page);
   }
 
@@ -147,8 +151,8 @@ final class ReplicaComparison {
             false,
             own.covered(),
             Direction.FORWARD,
-            ROWS_MAX,
-            BYTES_MAX,
+            ROWS_MAX.get(),
+            BYTES_MAX.get(),
             own.digest());
     context.calls().ask(round, _ -> request, here.deadlineNanos());
     RegisterPage page = own;
@@ -202,7 +206,7 @@ final class ReplicaComparison {
     while (goesOn.getAsBoolean()) {
       long begun = clock.nanos();
       KeyRange range = left;
-      Optional<List<byte[]>> keys = here.whileOpen(() -> reader.forgotten(range, ROWS_MAX));
+      Optional<List<byte[]>> keys = here.whileOpen(() -> reader.forgotten(range, ROWS_MAX.get()));
       if (keys.filter(List::isEmpty).isPresent()) {
         return true;
       }

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
@@ -45,7 +46,7 @@ final class ChangeIndex {
   private static final int SPARE_MILLIS_PART = 10;
 
   /** Rows of other shards that a search for the next removal skips. */
-  private static final int SKIPPED_MAX = 10_000;
+  private static final StepSize SKIPPED_MAX = new StepSize("skipped changes", 10_000, 1);
 
   private static final byte[] FIRST_ROW = EngineKeys.change(1, 0);
 
@@ -279,7 +280,7 @@ final class ChangeIndex {
       for (int skipped = 0; rows.hasNext(); skipped++) {
         KeyValue row = rows.next();
         int hash = EngineKeys.hashOfChange(row.key());
-        if (skipped == SKIPPED_MAX || own.contains(hash)) {
+        if (skipped == SKIPPED_MAX.get() || own.contains(hash)) {
           searchFrom = row.key();
           oldestVersion =
               without(row, of(watermarks, hash, own).getValue())

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.Direction;
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
@@ -26,7 +27,7 @@ import java.util.Set;
 final class ChangeReader {
 
   /** Rows that one page looks at, wanted or not. */
-  private static final int ROWS_READ_MAX = 10_000;
+  private static final StepSize ROWS_READ_MAX = new StepSize("rows read for changes", 10_000, 2);
 
   private final KeyValueMachine machine;
   private final ChangeIndex index;
@@ -170,7 +171,7 @@ final class ChangeReader {
     }
 
     private boolean isFull(int rowsRead) {
-      return rowsRead >= ROWS_READ_MAX
+      return rowsRead >= ROWS_READ_MAX.get()
           || changes.size() >= request.rowsMax()
           || bytes >= request.bytesMax();
     }

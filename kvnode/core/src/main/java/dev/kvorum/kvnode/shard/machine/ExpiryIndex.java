@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
@@ -23,7 +24,7 @@ final class ExpiryIndex {
   private static final byte[] NOTHING = {};
 
   /** Rows of other shards that a search for the next deadline skips. */
-  private static final int SKIPPED_MAX = 10_000;
+  private static final StepSize SKIPPED_MAX = new StepSize("skipped deadlines", 10_000, 1);
 
   /** A locked key whose deadline has passed is looked at again after this time. */
   private static final long LOCKED_RETRY_MILLIS = 500;
@@ -142,7 +143,7 @@ final class ExpiryIndex {
 
   /** The stamp at which the first row of an own key is due, or an earlier one. */
   long nextMillis(HashRange own) {
-    return nextMillis(own, SKIPPED_MAX);
+    return nextMillis(own, SKIPPED_MAX.get());
   }
 
   /** Whether any own key has a row. All replicas give the same answer. */

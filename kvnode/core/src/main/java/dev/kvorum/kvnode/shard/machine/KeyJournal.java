@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.StepSize;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -21,10 +22,12 @@ import java.util.stream.Stream;
  */
 public final class KeyJournal {
 
-  private static final int PAGE_CHUNKS_MAX = 16;
+  private static final StepSize PAGE_CHUNKS_MAX =
+      new StepSize("chunks of a page of a journal", 16, 1);
 
   /** Some seconds of writes: the other replicas have read the earlier ones. */
-  private static final int SAVED_CHUNKS_MAX = 128;
+  private static final StepSize SAVED_CHUNKS_MAX =
+      new StepSize("saved chunks of a journal", 128, 1);
 
   private final JournalMemory memory;
 
@@ -71,7 +74,10 @@ public final class KeyJournal {
     synchronized (memory) {
       end = state.end();
       Long first = chunks.floorKey(position.count());
-      page = first == null ? List.of() : written(chunks.tailMap(first).values(), PAGE_CHUNKS_MAX);
+      page =
+          first == null
+              ? List.of()
+              : written(chunks.tailMap(first).values(), PAGE_CHUNKS_MAX.get());
     }
     JournalPosition begin = page.isEmpty() ? end : page.getFirst().begin();
     List<JournalEntry> entries = read(page).toList();
@@ -99,7 +105,7 @@ public final class KeyJournal {
   public void save(Engine engine) {
     List<Chunk> newest;
     synchronized (memory) {
-      newest = newest(chunks, SAVED_CHUNKS_MAX);
+      newest = newest(chunks, SAVED_CHUNKS_MAX.get());
     }
     if (!newest.isEmpty() && engine.get(EngineKeys.JOURNAL).isPresent() && engine.hasRoom()) {
       var stored =

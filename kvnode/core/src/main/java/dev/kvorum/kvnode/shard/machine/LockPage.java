@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.meta.HashRange;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -17,7 +18,8 @@ import java.util.TreeMap;
 public record LockPage(List<PartitionLocks> locks, Optional<String> next) {
   public static final String FIRST = cursorAt(0);
   public static final String CURSOR_FORM = "[0-9a-f]{8,200}";
-  private static final int BYTES_MAX = 256 << 10;
+  private static final StepSize BYTES_MAX =
+      new StepSize("bytes of a page of locks", 256 << 10, 128);
   private static final byte FORMAT = 1;
 
   /**
@@ -50,7 +52,7 @@ public record LockPage(List<PartitionLocks> locks, Optional<String> next) {
     long bytes = 0;
     for (Map.Entry<String, PartitionLocks> each : wanted.tailMap(cursor).entrySet()) {
       bytes += each.getValue().heapBytes();
-      if (bytes > BYTES_MAX && !page.isEmpty()) {
+      if (bytes > BYTES_MAX.get() && !page.isEmpty()) {
         return new LockPage(page, Optional.of(each.getKey()));
       }
       page.add(each.getValue());

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class ShardRows implements AutoCloseable {
 
   /** A larger value is read again, rather than held while rows of other shards come first. */
-  private static final int HELD_BYTES_MAX = 128 << 10;
+  private static final StepSize HELD_BYTES_MAX = new StepSize("bytes held by a scan", 128 << 10, 2);
 
   private final View view;
   private final ShardState shard;
@@ -119,7 +120,7 @@ public final class ShardRows implements AutoCloseable {
 
   /** Lets go of a large current value, which the cursor holds too. */
   void dropLargeValue() {
-    if (row != null && row.valueBytes() > HELD_BYTES_MAX) {
+    if (row != null && row.valueBytes() > HELD_BYTES_MAX.get()) {
       suspend();
       row = row.value().length == 0 ? row : null;
     }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
@@ -16,10 +17,10 @@ import java.util.OptionalLong;
 final class ExpirySchedule {
 
   /** Rows of the expiry index that one command looks at: a millisecond, for which writes wait. */
-  private static final int ROWS = 100;
+  private static final StepSize ROWS = new StepSize("rows of an expiry", 100, 2);
 
   /** When keys expire faster than they are removed. */
-  private static final int ROWS_WHEN_LATE = 500;
+  private static final StepSize ROWS_WHEN_LATE = new StepSize("rows of a late expiry", 500, 2);
 
   private static final long LATE_MILLIS = Duration.ofMinutes(1).toMillis();
 
@@ -77,7 +78,9 @@ final class ExpirySchedule {
 
   /** How many rows a command with this stamp looks at. */
   private int rows(long stampMillis) {
-    return stampMillis - LATE_MILLIS > machine.nextRemovalMillis() ? ROWS_WHEN_LATE : ROWS;
+    return stampMillis - LATE_MILLIS > machine.nextRemovalMillis()
+        ? ROWS_WHEN_LATE.get()
+        : ROWS.get();
   }
 
   void begin(long nowNanos) {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
@@ -18,7 +19,7 @@ import java.util.function.Consumer;
 final class ReplicaInbox {
 
   /** The most inputs of one turn, so that the other replicas get theirs soon. */
-  private static final int TURN_INPUTS_MAX = 4096;
+  private static final StepSize TURN_INPUTS_MAX = new StepSize("inputs of a turn", 4096, 4);
 
   private final int requestsMax;
   private final Runnable wakeup;
@@ -102,7 +103,7 @@ final class ReplicaInbox {
   /** Begins a turn with the waiting inputs. */
   void take(Collection<ReplicaInput> turn) {
     awake.set(false);
-    for (int i = 0; i < TURN_INPUTS_MAX; i++) {
+    for (int i = 0; i < TURN_INPUTS_MAX.get(); i++) {
       ReplicaInput replicaInput = inputs.poll();
       if (replicaInput == null) {
         return;

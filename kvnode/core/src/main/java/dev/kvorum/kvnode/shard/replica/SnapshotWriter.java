@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.log.DiskFile;
 import dev.kvorum.kvnode.meta.HashRange;
@@ -32,8 +33,10 @@ public final class SnapshotWriter {
   static final int MAGIC = 0x504e534b; // "KSNP"
   static final byte VERSION = 1;
   static final int BLOCK_HEADER_BYTES = 2 * Integer.BYTES;
-  private static final int BLOCK_BYTES = 128 << 10;
-  private static final int FORCE_BYTES = 4 << 20;
+  private static final StepSize BLOCK_BYTES =
+      new StepSize("bytes of a block of a snapshot", 128 << 10, 256);
+  private static final StepSize FORCE_BYTES =
+      new StepSize("bytes of a snapshot between forces", 4 << 20, 256);
 
   /**
    * The largest block. A reader can tell a damaged length from one for which it has to allocate
@@ -50,7 +53,7 @@ public final class SnapshotWriter {
   private final SnapshotMark mark;
   private final View view;
   private final Sink sink;
-  private ByteBuffer block = newBlock(BLOCK_BYTES);
+  private ByteBuffer block = newBlock(BLOCK_BYTES.get());
   private long position;
   private KeyRange rest = KeyRange.ALL;
   private boolean hasEnded;
@@ -81,7 +84,7 @@ public final class SnapshotWriter {
       throws IOException {
     long end = position + bytes.remaining();
     file.write(new ByteBuffer[] {bytes}, position);
-    if (end / FORCE_BYTES > position / FORCE_BYTES) {
+    if (end / FORCE_BYTES.get() > position / FORCE_BYTES.get()) {
       file.force();
     }
   }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
@@ -21,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 final class PageDeletion implements AutoCloseable {
 
   /** As the lines of a batch. */
-  private static final int GROUP_KEYS_MAX = 128;
+  private static final StepSize GROUP_KEYS_MAX = new StepSize("keys deleted together", 128, 1);
 
   /** Reached where keys can't be grouped, or by very many shards. */
   private static final int THREADS_MAX = 128;
@@ -58,7 +59,7 @@ final class PageDeletion implements AutoCloseable {
     for (int row = 0; row < rows.size(); row++) {
       OptionalLong shard = store.groupOf(call.keyspace(), rows.get(row).key());
       List<Integer> group = open.get(shard);
-      if (group == null || shard.isEmpty() || group.size() == GROUP_KEYS_MAX) {
+      if (group == null || shard.isEmpty() || group.size() == GROUP_KEYS_MAX.get()) {
         group = new ArrayList<>();
         open.put(shard, group);
         all.add(group);

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
@@ -25,7 +26,8 @@ public record RangeDeletion(
     KeyValueStore store, Pages pages, Executor threads, Clock clock, int pageRowsMax) {
 
   /** Of the keys of a page. */
-  public static final int PAGE_BYTES_MAX = 256 << 10;
+  public static final StepSize PAGE_BYTES_MAX =
+      new StepSize("bytes of a deleted page", 256 << 10, 8);
 
   /** Calls may end this long after the deadline. Otherwise it leaves the last writes unknown. */
   private static final long GRACE_NANOS = Duration.ofSeconds(1).toNanos();
@@ -87,7 +89,7 @@ public record RangeDeletion(
             Direction.FORWARD,
             Consistency.LINEARIZABLE,
             pageRowsMax,
-            PAGE_BYTES_MAX,
+            PAGE_BYTES_MAX.get(),
             Projection.KEYS);
     return pages.scan(call.keyspace(), request, call.untilNanos());
   }

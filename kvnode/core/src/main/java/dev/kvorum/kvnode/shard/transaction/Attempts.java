@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.transaction;
 
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.route.NodeContext;
@@ -25,7 +26,8 @@ import java.util.stream.Gatherers;
  */
 final class Attempts {
   private static final long FORGET_NANOS = Duration.ofMillis(200).toNanos();
-  private static final int IDS_PER_ENTRY_MAX = 2048;
+  private static final StepSize IDS_PER_ENTRY_MAX =
+      new StepSize("attempts forgotten together", 2048, 1);
 
   /** Decisions that stay for the sake of an older attempt. More of them could fill the home. */
   private static final int KEPT_MAX = 1024;
@@ -119,7 +121,7 @@ final class Attempts {
   private void forget(Home home, List<AttemptId> ids) {
     var steps = new Steps(router, home.keyspace(), node.clock(), () -> {});
     ids.stream()
-        .gather(Gatherers.windowFixed(IDS_PER_ENTRY_MAX))
+        .gather(Gatherers.windowFixed(IDS_PER_ENTRY_MAX.get()))
         .forEach(some -> steps.send(new TransactionStep.Forget(some), _ -> {}));
   }
 }

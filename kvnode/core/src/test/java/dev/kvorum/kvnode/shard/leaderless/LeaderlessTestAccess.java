@@ -12,6 +12,6 @@ public final class LeaderlessTestAccess {
     return request.length > 0
         && request[0] == (byte) PeerRequestKind.GET_VALUES.code()
         && ((ReplicaRequest.GetValues) ReplicaRequest.decode(request)).bytesMax()
-            == JournalCopy.BYTES_MAX;
+            == JournalCopy.BYTES_MAX.get();
   }
 }

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.engine.buffered;
 
 import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.engine.disk.FileErrors;
 import dev.kvorum.kvnode.engine.disk.KeptFiles;
@@ -23,7 +24,8 @@ final class GenerationDirectory {
   /** Suffix of the file that marks a directory as void: it is being created, or was dropped. */
   static final String VOID = ".void";
 
-  private static final int FILL_BYTES = 1 << 20;
+  private static final StepSize FILL_BYTES =
+      new StepSize("bytes restored into a table", 1 << 20, 32);
 
   private final StoreDirectory storeDirectory;
   private final ReplicaName name;
@@ -167,7 +169,7 @@ final class GenerationDirectory {
   private static void fill(TableBuilder tableBuilder, Iterator<KeyValue> pairs) {
     while (pairs.hasNext()) {
       List<KeyValue> part = new ArrayList<>();
-      for (long bytes = 0; bytes < FILL_BYTES && pairs.hasNext(); ) {
+      for (long bytes = 0; bytes < FILL_BYTES.get() && pairs.hasNext(); ) {
         KeyValue pair = pairs.next();
         part.add(pair);
         bytes += pair.key().length + pair.value().length;

@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.MergingCursor;
+import dev.kvorum.kvnode.engine.StepSize;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,7 +23,8 @@ import java.util.Optional;
  */
 final class TableCopy implements AutoCloseable {
 
-  private static final int SLICE_BYTES = 1 << 20;
+  private static final StepSize SLICE_BYTES =
+      new StepSize("bytes of a slice of a table", 1 << 20, 64);
   private static final int PAIR_OVERHEAD_BYTES = 64;
 
   /** So a part of the keys never passes for the table, even if its void mark is lost. */
@@ -57,7 +59,7 @@ final class TableCopy implements AutoCloseable {
                 List.of(snapshot.scan(new KeyRange(nextKey, new byte[0]), Direction.FORWARD)),
                 Direction.FORWARD)) {
       List<Batch.Change> slice = new ArrayList<>();
-      for (long bytes = 0; bytes < SLICE_BYTES && pairs.hasNext(); ) {
+      for (long bytes = 0; bytes < SLICE_BYTES.get() && pairs.hasNext(); ) {
         KeyValue pair = pairs.next();
         slice.add(new Batch.Put(pair.key(), pair.value()));
         bytes += PAIR_OVERHEAD_BYTES + pair.key().length + pair.value().length;

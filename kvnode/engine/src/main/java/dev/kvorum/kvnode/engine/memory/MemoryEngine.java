@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineException.Reason;
 import dev.kvorum.kvnode.engine.HashedKey;
 import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.engine.memory.VersionedCell.Deleted;
 import dev.kvorum.kvnode.engine.memory.VersionedCell.Present;
@@ -28,7 +29,8 @@ public final class MemoryEngine implements Engine {
    */
   private static final int PAIR_OVERHEAD_BYTES = 150;
 
-  private static final int RESTORE_CHUNK_PAIRS = 4096;
+  private static final StepSize RESTORE_CHUNK_PAIRS =
+      new StepSize("pairs restored together", 4096, 1);
 
   private final long replica;
   private final Runnable whenClosed;
@@ -117,7 +119,7 @@ public final class MemoryEngine implements Engine {
     MemoryState restored = MemoryState.empty(state().sequence() + 1);
     while (pairs.hasNext()) {
       Batch chunk = new Batch(appliedIndex);
-      while (pairs.hasNext() && chunk.changes().size() < RESTORE_CHUNK_PAIRS) {
+      while (pairs.hasNext() && chunk.changes().size() < RESTORE_CHUNK_PAIRS.get()) {
         KeyValue pair = pairs.next();
         chunk.put(pair.key(), pair.value());
       }

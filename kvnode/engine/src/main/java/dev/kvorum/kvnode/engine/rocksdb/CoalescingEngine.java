@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.engine.DelegatingEngine;
 import dev.kvorum.kvnode.engine.HashedKey;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.MemoryShare;
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.View;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -19,7 +20,7 @@ import java.util.function.BooleanSupplier;
  */
 final class CoalescingEngine extends DelegatingEngine {
   /** RocksDB takes so much within a few milliseconds. */
-  private static final int BYTES_MAX = 512 << 10;
+  private static final StepSize BYTES_MAX = new StepSize("bytes of joined batches", 512 << 10, 256);
 
   private static final int CHANGE_OVERHEAD_BYTES = 128;
 
@@ -83,7 +84,7 @@ final class CoalescingEngine extends DelegatingEngine {
     }
     if (batch.isCold()
         || batch.appliedIndex() < appliedIndex()
-        || added > Math.min(BYTES_MAX - bytes, memory.limitBytes())) {
+        || added > Math.min(BYTES_MAX.get() - bytes, memory.limitBytes())) {
       return false;
     }
     long before = bytes;

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.engine.rocksdb;
 
 import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.disk.FileErrors;
 import dev.kvorum.kvnode.engine.disk.StoredKey;
 import java.io.IOException;
@@ -26,7 +27,8 @@ final class TableFiles {
   private static final String SUFFIX = ".restore";
 
   /** Of the pairs in one file. The writer keeps that file's index and filter in memory. */
-  private static final long FILE_BYTES = 64 << 20;
+  private static final StepSize FILE_BYTES =
+      new StepSize("bytes of an ingested file", 64 << 20, 512);
 
   private TableFiles() {}
 
@@ -68,7 +70,7 @@ final class TableFiles {
 
   private static void write(SstFileWriter writer, Iterator<KeyValue> pairs)
       throws RocksDBException {
-    for (long bytes = 0; bytes < FILE_BYTES && pairs.hasNext(); ) {
+    for (long bytes = 0; bytes < FILE_BYTES.get() && pairs.hasNext(); ) {
       KeyValue pair = pairs.next();
       writer.put(StoredKey.of(pair.key()), pair.value());
       bytes += pair.key().length + pair.value().length;

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.engine.transfer;
 
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.View;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -15,13 +16,15 @@ import java.util.stream.Collectors;
 final class AbsentKeys {
 
   /** A scan begins by reading a block of each file, which the filters spare a get. */
-  private static final int SCANNED_KEYS_MIN = 128;
+  private static final StepSize SCANNED_KEYS_MIN =
+      new StepSize("copied keys that are worth a scan", 128, 1);
 
   /** A get takes about as long as scanning so many bytes of small pairs. */
   private static final long BYTES_PER_GET = 256;
 
   /** The scanned pairs are on the heap. */
-  private static final long SCANNED_BYTES_MAX = 512 << 10;
+  private static final StepSize SCANNED_BYTES_MAX =
+      new StepSize("bytes scanned for copied keys", 512 << 10, 16);
 
   private AbsentKeys() {}
 
@@ -33,14 +36,14 @@ final class AbsentKeys {
    */
   static List<KeyValue> among(List<KeyValue> pairs, UnaryOperator<byte[]> keyInView, View view) {
     Predicate<byte[]> isAbsent =
-        pairs.size() < SCANNED_KEYS_MIN
+        pairs.size() < SCANNED_KEYS_MIN.get()
             ? key -> view.get(key).isEmpty()
             : byScan(
                 view,
                 new KeyRange(
                     keyInView.apply(pairs.getFirst().key()),
                     keyInView.apply(pairs.getLast().key())),
-                Math.min(SCANNED_BYTES_MAX, pairs.size() * BYTES_PER_GET));
+                Math.min(SCANNED_BYTES_MAX.get(), pairs.size() * BYTES_PER_GET));
     return pairs.stream().filter(pair -> isAbsent.test(keyInView.apply(pair.key()))).toList();
   }
 

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.engine.transfer;
 
 import dev.kvorum.kvnode.engine.Batch;
+import dev.kvorum.kvnode.engine.StepSize;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
@@ -12,7 +13,7 @@ import java.util.Set;
 final class ChangedKeys {
 
   /** Above this limit the slice is discarded and searched again, to bound the memory. */
-  private static final int KEYS_MAX = 100_000;
+  private static final StepSize KEYS_MAX = new StepSize("keys changed during a slice", 100_000, 4);
 
   private final Set<ByteBuffer> keys = new HashSet<>();
 
@@ -25,7 +26,7 @@ final class ChangedKeys {
   }
 
   boolean isWithinBounds() {
-    return keys.size() < KEYS_MAX;
+    return keys.size() < KEYS_MAX.get();
   }
 
   boolean contains(byte[] key) {

@@ -1,0 +1,48 @@
+package dev.kvorum.kvnode.sim;
+
+import dev.kvorum.kvnode.engine.StepSize;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * The {@link StepSize}s of one seed. Each has a random stream of its own. It is the usual size in a
+ * third of the seeds, and otherwise at most eight times the smallest one.
+ */
+final class DrawnStepSizes {
+
+  /** Several seeds run at a time, each on a thread that starts the threads of its nodes. */
+  private static final ThreadLocal<DrawnStepSizes> OF_THIS_RUN = new InheritableThreadLocal<>();
+
+  static {
+    StepSize.chooseWith(
+        size -> OF_THIS_RUN.get() instanceof DrawnStepSizes drawn ? drawn.of(size) : size.usual());
+  }
+
+  private final RandomStreams streams;
+  private final Map<StepSize, Integer> sizes = new ConcurrentHashMap<>();
+
+  private DrawnStepSizes(RandomStreams streams) {
+    this.streams = streams;
+  }
+
+  /** Gives the production code the sizes of a seed for as long as it runs. */
+  static <T> T during(RandomStreams streams, Supplier<T> run) {
+    OF_THIS_RUN.set(new DrawnStepSizes(streams));
+    try {
+      return run.get();
+    } finally {
+      OF_THIS_RUN.remove();
+    }
+  }
+
+  private int of(StepSize size) {
+    return sizes.computeIfAbsent(size, _ -> draw(size, streams.of(size.name())));
+  }
+
+  private static int draw(StepSize size, SplittableRandom random) {
+    int highest = size.smallest() << random.nextInt(4);
+    return random.nextInt(3) == 0 ? size.usual() : random.nextInt(size.smallest(), highest + 1);
+  }
+}

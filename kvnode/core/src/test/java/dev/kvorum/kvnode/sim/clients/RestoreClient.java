@@ -66,7 +66,7 @@ public final class RestoreClient {
   private long busyUntil;
   private long keyspace;
   private long lastVersion;
-  private boolean stopped;
+  private int restoresLeft = Integer.MAX_VALUE;
 
   public RestoreClient(SimContext context, List<SimNode> nodes, SplittableRandom random) {
     this.context = context;
@@ -89,7 +89,7 @@ public final class RestoreClient {
         .after(
             random.nextLong(100 * EventQueue.MILLI),
             () -> {
-              if (!stopped) {
+              if (!hasStopped()) {
                 if (context.now() >= busyUntil) {
                   ConvergenceChecker.newest(nodes)
                       .filter(map -> map.level() >= FeatureLevel.RESTORES)
@@ -101,7 +101,15 @@ public final class RestoreClient {
   }
 
   public void stop() {
-    stopped = true;
+    stopAfter(0);
+  }
+
+  public void stopAfter(int restores) {
+    restoresLeft = restores;
+  }
+
+  public boolean hasStopped() {
+    return restoresLeft <= 0;
   }
 
   private void goOn(ClusterState map) {
@@ -222,6 +230,7 @@ public final class RestoreClient {
             SimFailure.check(
                 version > lastVersion, "versions rise at a restore", version, lastVersion);
             lastVersion = version;
+            restoresLeft--;
             step = Step.BEGIN;
           }
         });

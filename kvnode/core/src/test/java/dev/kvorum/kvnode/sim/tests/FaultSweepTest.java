@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.tests.SweepCase.Fault;
+import dev.kvorum.kvnode.sim.tests.SweepCase.Lag;
 import dev.kvorum.kvnode.sim.tests.SweepCase.Scope;
 import dev.kvorum.kvnode.sim.tests.SweepCase.Setting;
 import dev.kvorum.kvnode.sim.tests.SweepCase.Strike;
@@ -77,8 +78,8 @@ class FaultSweepTest {
 
   private static List<SweepCase> allCasesOf(SweptOperation operation) {
     List<SweepCase> cases = new ArrayList<>();
-    for (boolean hasLateNode : List.of(false, true)) {
-      var setting = new Setting(operation, EngineKind.ROCKSDB, hasLateNode);
+    for (Lag lag : Lag.values()) {
+      var setting = new Setting(operation, EngineKind.ROCKSDB, lag);
       for (int step = 0; step < steps(setting); step++) {
         for (Fault fault : Fault.values()) {
           for (Scope scope : Scope.values()) {
@@ -94,7 +95,7 @@ class FaultSweepTest {
     return new Setting(
         draw(SweptOperation.values(), random),
         draw(EngineKind.values(), random),
-        random.nextBoolean());
+        draw(Lag.values(), random));
   }
 
   private static SweepCase drawPair(Setting setting, RandomGenerator random) {
@@ -144,6 +145,9 @@ class FaultSweepTest {
 
   private static Optional<String> failure(List<SweepCase> cases, int index) {
     SweepCase tried = cases.get(index);
+    if (index > 0 && index % 200 == 0) {
+      System.out.printf("sweep: case %d of %d%n", index, cases.size());
+    }
     try (var run = new SweepRun(tried.setting())) {
       run.run(tried.strikes(), planOf(tried.setting()));
       return Optional.empty();

@@ -8,15 +8,20 @@ import java.util.stream.Stream;
 /** One run of {@link FaultSweepTest}: an operation, and the faults that strike at its steps. */
 record SweepCase(Setting setting, List<Strike> strikes) {
 
-  /**
-   * @param hasLateNode whether a node is down when the operation begins, and comes back so far
-   *     behind that it needs a snapshot
-   */
-  record Setting(SweptOperation operation, EngineKind engine, boolean hasLateNode) {
+  record Setting(SweptOperation operation, EngineKind engine, Lag lag) {
     @Override
     public String toString() {
-      return operation + "-" + engine + (hasLateNode ? "-late" : "");
+      return operation + "-" + engine + "-" + lag;
     }
+  }
+
+  /** Whether a node is down for a while, and comes back so far behind that it needs a snapshot. */
+  enum Lag {
+    NONE,
+    /** It has missed the beginning, and then catches up while the others still copy keys. */
+    MISSES_BEGINNING,
+    /** It goes down while it copies keys, and is slower than the others when it is back. */
+    FALLS_BEHIND
   }
 
   /**
@@ -54,7 +59,7 @@ record SweepCase(Setting setting, List<Strike> strikes) {
     String[] first = parts.getFirst();
     return new SweepCase(
         new Setting(
-            SweptOperation.valueOf(first[0]), EngineKind.valueOf(first[1]), first.length > 2),
+            SweptOperation.valueOf(first[0]), EngineKind.valueOf(first[1]), Lag.valueOf(first[2])),
         parts.stream()
             .skip(1)
             .map(
@@ -66,7 +71,7 @@ record SweepCase(Setting setting, List<Strike> strikes) {
             .toList());
   }
 
-  /** For example {@code SPLIT-ROCKSDB-late/17-KILL-MAJORITY}. */
+  /** For example {@code SPLIT-ROCKSDB-NONE/17-KILL-MAJORITY}. */
   @Override
   public String toString() {
     return setting + strikes.stream().map(each -> "/" + each).collect(Collectors.joining());

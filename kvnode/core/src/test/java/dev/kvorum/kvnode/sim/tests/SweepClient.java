@@ -120,10 +120,12 @@ final class SweepClient {
     return Commands.put(key, "the value of " + key);
   }
 
+  /** The key stays in the first or the last shard, however often that splits. */
   private static String keyIn(int half, String prefix) {
+    HashRange outermost = HashRange.even(16).get(15 * half);
     return IntStream.iterate(0, i -> i + 1)
         .mapToObj(i -> prefix + i)
-        .filter(key -> HashRange.even(2).get(half).contains(Commands.delete(key).hash()))
+        .filter(key -> outermost.contains(Commands.delete(key).hash()))
         .findFirst()
         .orElseThrow();
   }

@@ -14,7 +14,7 @@ import java.util.Map;
 /** Lets the faults of a {@link SweepCase} strike, ends them, and starts nodes that are down. */
 final class SweepFaults {
 
-  private static final int ERROR_MILLIS = 200;
+  private static final int ERROR_MILLIS = 500;
   private static final int FULL_DISK_MILLIS = 1_000;
   private static final int DOWN_MILLIS = 200;
 
@@ -24,10 +24,16 @@ final class SweepFaults {
   private record Remedy(long atNanos, Runnable action) {}
 
   private final DirectedCluster cluster;
+  private final boolean areRepairsOvertaken;
   private final List<Remedy> remedies = new ArrayList<>();
   private final Map<SimNode, Long> bootNanos = new HashMap<>();
 
-  SweepFaults(DirectedCluster cluster) {
+  /**
+   * @param areRepairsOvertaken whether copies, sweeps and snapshots run at full speed after an
+   *     error, while its repair waits. Otherwise they stay slow, and the repair overtakes them
+   */
+  SweepFaults(DirectedCluster cluster, boolean areRepairsOvertaken) {
+    this.areRepairsOvertaken = areRepairsOvertaken;
     this.cluster = cluster;
   }
 
@@ -47,10 +53,6 @@ final class SweepFaults {
         later(FULL_DISK_MILLIS, () -> disk.limitCapacity(Long.MAX_VALUE));
       }
     }
-  }
-
-  void bootAfter(SimNode node, long millis) {
-    bootNanos.put(node, cluster.now() + millis * MILLI);
   }
 
   /** Called whenever time has passed. */
@@ -80,10 +82,11 @@ final class SweepFaults {
         later(ERROR_MILLIS, () -> damage.mend(place.replica()));
       }
     }
-    // Copies, sweeps and snapshots now run at full speed, so they overtake the repair.
-    node.disk().faults().pretendSize(0);
-    node.disk().faults().slowBackground(BUSY_MILLIS * MILLI);
-    later(5_000, () -> node.disk().faults().slowBackground(0));
+    if (areRepairsOvertaken) {
+      node.disk().faults().pretendSize(0);
+      node.disk().faults().slowBackground(BUSY_MILLIS * MILLI);
+      later(5_000, () -> node.disk().faults().slowBackground(0));
+    }
   }
 
   private void later(long millis, Runnable action) {

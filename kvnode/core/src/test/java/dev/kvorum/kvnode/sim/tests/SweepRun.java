@@ -12,12 +12,14 @@ import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.checkers.ConvergenceChecker;
+import dev.kvorum.kvnode.sim.tests.SweepCase.Lag;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs an operation in a simulated cluster. Two runs of a setting are equal until a fault strikes.
@@ -43,7 +45,6 @@ final class SweepRun implements AutoCloseable {
   private static final long NANOS_PER_BYTE = MILLI / 2;
 
   private static final int WRITING_MILLIS = 2_000;
-  private static final int LATE_MILLIS = 300;
   private static final int HEALING_MILLIS_MAX = 120_000;
 
   private final SweepCase.Setting setting;
@@ -51,6 +52,7 @@ final class SweepRun implements AutoCloseable {
   private final SweepFaults faults;
   private final SweepClient client;
   private final SimNode spared;
+  private final BooleanSupplier isDriverDone;
   private int millis;
   private int probesUntilMillis = WRITING_MILLIS;
 
@@ -59,7 +61,7 @@ final class SweepRun implements AutoCloseable {
     SweptOperation operation = setting.operation();
     var shape = new Scenario.Shape(operation.nodes, operation.shardsBefore, 3, setting.engine());
     cluster = DirectedCluster.of(shape, LIMITS, DirectedCluster.WAL);
-    faults = new SweepFaults(cluster);
+    faults = new SweepFaults(cluster, setting.lag() == Lag.NONE);
     cluster.raiseLevel();
     client = new SweepClient(cluster);
     spared =
@@ -68,14 +70,35 @@ final class SweepRun implements AutoCloseable {
             .filter(node -> cluster.isPlaced(cluster.shard(), node))
             .findFirst()
             .orElseThrow();
-    if (setting.hasLateNode()) {
+    if (setting.lag() == Lag.MISSES_BEGINNING) {
       leaveBehind(spared);
     }
     cluster.nodes().forEach(node -> node.disk().faults().pretendSize(NANOS_PER_BYTE));
-    operation.begin(cluster);
-    if (setting.hasLateNode()) {
-      faults.bootAfter(spared, LATE_MILLIS);
+    isDriverDone = operation.begin(cluster);
+    switch (setting.lag()) {
+      case NONE -> {}
+      case MISSES_BEGINNING -> {
+        awaitCopy(cluster.others(spared));
+        spared.disk().faults().pretendSize(0);
+      }
+      case FALLS_BEHIND -> {
+        awaitCopy(List.of(spared));
+        leaveBehind(spared);
+        // So the installation of its snapshot lasts until a repair tries the files again.
+        spared.disk().faults().pretendSize(2 * NANOS_PER_BYTE);
+      }
     }
+  }
+
+  /** Waits until these nodes copy keys, or for two seconds, as some operations copy none. */
+  private void awaitCopy(List<SimNode> nodes) {
+    for (int i = 0; i < 2_000 && !nodes.stream().allMatch(SweepRun::copiesKeys); i++) {
+      cluster.pass(1);
+    }
+  }
+
+  private static boolean copiesKeys(SimNode node) {
+    return dataReplicas(node).stream().anyMatch(replica -> engineOf(replica).isTransferring());
   }
 
   /** A step is any change of the map, or of a replica's phase, copy, sweep or durable state. */
@@ -88,8 +111,8 @@ final class SweepRun implements AutoCloseable {
       List<Object> now = observe();
       if (!now.equals(before)) {
         stepMillis.add(millis);
-        for (ShardDescriptor shard : cluster.shards()) {
-          (shard.range().from() == 0 ? ofFirst : ofOthers).addAll(shard.replicas());
+        for (ShardDescriptor shard : dataShards()) {
+          (shard.id() == cluster.shard() ? ofFirst : ofOthers).addAll(shard.replicas());
         }
       }
       before = now;
@@ -126,12 +149,12 @@ final class SweepRun implements AutoCloseable {
     }
   }
 
-  /** A majority is the nodes that are not late. Otherwise each node gets its turn. */
+  /** A majority is the nodes that don't lag. Otherwise each node gets its turn. */
   private List<SimNode> victims(SweepCase.Strike strike) {
     SimNode inTurn = cluster.node(strike.step() % cluster.nodes().size());
     return switch (strike.scope()) {
       case ONE_NODE -> List.of(inTurn);
-      case MAJORITY -> cluster.others(setting.hasLateNode() ? spared : inTurn);
+      case MAJORITY -> cluster.others(setting.lag() == Lag.NONE ? inTurn : spared);
       case ALL_NODES -> cluster.nodes();
     };
   }
@@ -192,6 +215,9 @@ final class SweepRun implements AutoCloseable {
     if (!faults.havePassed() || cluster.nodes().stream().anyMatch(n -> n.local().isEmpty())) {
       return Optional.of("a fault has not passed");
     }
+    if (!isDriverDone.getAsBoolean()) {
+      return Optional.of("the client of the operation has not finished");
+    }
     var convergence = new ConvergenceChecker(cluster.context(), cluster.nodes());
     return cluster.nodes().stream()
         .flatMap(node -> trouble(node).stream())
@@ -199,7 +225,7 @@ final class SweepRun implements AutoCloseable {
         .or(() -> ConvergenceChecker.unfinished(cluster.map()))
         .or(
             () ->
-                cluster.shards().stream()
+                dataShards().stream()
                     .flatMap(shard -> convergence.missing(shard).stream())
                     .findFirst())
         .or(convergence::locked);
@@ -207,7 +233,7 @@ final class SweepRun implements AutoCloseable {
 
   private Optional<String> trouble(SimNode node) {
     var damaged = node.local().orElseThrow().health().own().damaged();
-    long placed = cluster.shards().stream().filter(s -> s.placeOn(node.id()).isPresent()).count();
+    long placed = dataShards().stream().filter(s -> s.placeOn(node.id()).isPresent()).count();
     List<RaftReplica> replicas = dataReplicas(node);
     boolean isDone =
         damaged.isEmpty()
@@ -232,6 +258,12 @@ final class SweepRun implements AutoCloseable {
         "the operation has reached its aim",
         cluster.shards());
     client.checkAllReplicas();
+  }
+
+  private List<ShardDescriptor> dataShards() {
+    return cluster.map().shards().stream()
+        .filter(each -> each.id() != ShardDescriptor.META)
+        .toList();
   }
 
   private static List<RaftReplica> dataReplicas(SimNode node) {

@@ -2,6 +2,9 @@ package dev.kvorum.kvnode.sim.tests;
 
 import dev.kvorum.kvnode.meta.MemberCommand;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.sim.clients.RestoreClient;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 
 /** An operation during which {@link FaultSweepTest} lets faults strike. */
 enum SweptOperation {
@@ -15,7 +18,9 @@ enum SweptOperation {
   /** A replica is rebuilt in its place, as by {@code kv shards replace}. */
   REBUILD(3, 2, 2),
   /** The client writes pairs of keys in transactions across both shards. */
-  TRANSACTIONS(3, 2, 2);
+  TRANSACTIONS(3, 2, 2),
+  /** A backup is restored twice, so that the second keyspace replaces the first. */
+  RESTORE(3, 1, 1);
 
   final int nodes;
   final int shardsBefore;
@@ -27,7 +32,8 @@ enum SweptOperation {
     this.shardsAfter = shardsAfter;
   }
 
-  void begin(DirectedCluster cluster) {
+  /** Returns a test of whether a client that drives the operation has finished. */
+  BooleanSupplier begin(DirectedCluster cluster) {
     ShardDescriptor shard = cluster.shards().getFirst();
     switch (this) {
       case SPLIT, MERGE, SPLITS_IN_A_ROW, SPLITS_AND_MERGES -> cluster.reshard(shardsAfter);
@@ -37,6 +43,13 @@ enum SweptOperation {
               new MemberCommand.BeginReplace(
                   shard.id(), shard.epoch(), cluster.replica(cluster.leader()).id(), "asked", 0));
       case TRANSACTIONS -> {}
+      case RESTORE -> {
+        var client = new RestoreClient(cluster.context(), cluster.nodes(), new SplittableRandom(1));
+        client.stopAfter(2);
+        client.begin();
+        return client::hasStopped;
+      }
     }
+    return () -> true;
   }
 }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
@@ -13,7 +14,8 @@ import java.util.function.IntPredicate;
 public final class RowMerge {
 
   /** The engine reads values that a page leaves out, too: this bounds the time of a page. */
-  private static final int LEFT_OUT_BYTES_MAX = 16 << 20;
+  private static final StepSize LEFT_OUT_BYTES_MAX =
+      new StepSize("bytes left out of a page", 16 << 20, 8);
 
   /** The heap of rows is reserved when it has come to so much. */
   private static final int RESERVED_BYTES_MIN = 4 << 10;
@@ -59,7 +61,7 @@ public final class RowMerge {
         isFull |=
             rows.size() >= request.rowsMax()
                 || bytes >= request.bytesMax()
-                || leftOutBytes >= LEFT_OUT_BYTES_MAX;
+                || leftOutBytes >= LEFT_OUT_BYTES_MAX.get();
         if (isFull && !waiting.isEmpty() && !projection.hasFolders()) {
           continue; // another shard shows that there is more
         }

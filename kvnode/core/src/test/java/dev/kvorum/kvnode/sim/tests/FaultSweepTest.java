@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.tests.SweepCase.Fault;
 import dev.kvorum.kvnode.sim.tests.SweepCase.Lag;
+import dev.kvorum.kvnode.sim.tests.SweepCase.Pace;
 import dev.kvorum.kvnode.sim.tests.SweepCase.Scope;
 import dev.kvorum.kvnode.sim.tests.SweepCase.Setting;
 import dev.kvorum.kvnode.sim.tests.SweepCase.Strike;
@@ -80,10 +81,11 @@ class FaultSweepTest {
     List<SweepCase> cases = new ArrayList<>();
     for (Lag lag : Lag.values()) {
       var setting = new Setting(operation, EngineKind.ROCKSDB, lag);
+      Pace pace = lag == Lag.NONE ? Pace.SLOW_REPAIR : Pace.SLOW_COPIES;
       for (int step = 0; step < steps(setting); step++) {
         for (Fault fault : Fault.values()) {
           for (Scope scope : Scope.values()) {
-            cases.add(new SweepCase(setting, List.of(new Strike(step, fault, scope))));
+            cases.add(new SweepCase(setting, List.of(new Strike(step, fault, scope, pace))));
           }
         }
       }
@@ -105,7 +107,11 @@ class FaultSweepTest {
             .ints(2, 0, steps(setting))
             .mapToObj(
                 step ->
-                    new Strike(step, draw(Fault.values(), random), draw(Scope.values(), random)))
+                    new Strike(
+                        step,
+                        draw(Fault.values(), random),
+                        draw(Scope.values(), random),
+                        draw(Pace.values(), random)))
             .sorted(Comparator.comparingInt(Strike::step))
             .toList());
   }
@@ -115,7 +121,7 @@ class FaultSweepTest {
   }
 
   private static int steps(Setting setting) {
-    return planOf(setting).stepMillis().size();
+    return planOf(setting).steps().size();
   }
 
   private static SweepRun.Plan planOf(Setting setting) {

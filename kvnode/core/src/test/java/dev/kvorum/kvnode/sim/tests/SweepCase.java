@@ -27,10 +27,10 @@ record SweepCase(Setting setting, List<Strike> strikes) {
   /**
    * @param step the number of a step in the run without faults
    */
-  record Strike(int step, Fault fault, Scope scope) {
+  record Strike(int step, Fault fault, Scope scope, Pace pace) {
     @Override
     public String toString() {
-      return step + "-" + fault + "-" + scope;
+      return step + "-" + fault + "-" + scope + "-" + pace;
     }
   }
 
@@ -44,13 +44,24 @@ record SweepCase(Setting setting, List<Strike> strikes) {
     WRITE_ERROR,
     KILL,
     POWER_CUT,
+    /** Strikes the log, snapshots, and engines that are opened. */
     FULL_DISK
   }
 
   enum Scope {
+    /** The node that has taken the step. */
     ONE_NODE,
+    /** All nodes but one: the node that lags, or else one that has not taken the step. */
     MAJORITY,
     ALL_NODES
+  }
+
+  /** What is slow on a node after an error of its engines. */
+  enum Pace {
+    /** The repair waits, while snapshots and the copies and deletions of keys run at full speed. */
+    SLOW_REPAIR,
+    /** These stay slow, so that the repair overtakes them. */
+    SLOW_COPIES
   }
 
   /** Reads what {@link #toString} has written. */
@@ -67,11 +78,12 @@ record SweepCase(Setting setting, List<Strike> strikes) {
                     new Strike(
                         Integer.parseInt(words[0]),
                         Fault.valueOf(words[1]),
-                        Scope.valueOf(words[2])))
+                        Scope.valueOf(words[2]),
+                        Pace.valueOf(words[3])))
             .toList());
   }
 
-  /** For example {@code SPLIT-ROCKSDB-NONE/17-KILL-MAJORITY}. */
+  /** For example {@code SPLIT-ROCKSDB-NONE/17-KILL-MAJORITY-SLOW_REPAIR}. */
   @Override
   public String toString() {
     return setting + strikes.stream().map(each -> "/" + each).collect(Collectors.joining());

@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.clients.SimClient;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -48,8 +49,17 @@ final class SweepClient {
   }
 
   void probeBothHalves() {
-    send(probe(0), () -> {});
-    send(probe(1), () -> {});
+    sendProbe(0);
+    sendProbe(1);
+  }
+
+  void sendProbe(int half) {
+    send(probe(half), () -> {});
+  }
+
+  /** Whether at least half of the writes during the operation were acknowledged. */
+  boolean hasWritten() {
+    return 2 * (present.size() + deleted.size() - FIRST_KEYS) >= writes;
   }
 
   /** Deletes one of the first keys now and then, and otherwise writes a new key. */
@@ -84,14 +94,17 @@ final class SweepClient {
     }
   }
 
-  /** Fails if only some replicas have the key. */
+  /** Fails if only some replicas have the key with its value. */
   private boolean isOnAllReplicas(String key) {
     byte[] bytes = SimClient.bytes(key);
     List<Boolean> found =
         cluster.nodes().stream()
             .flatMap(node -> node.replica(cluster.owner(bytes)).stream())
             .map(replica -> RouteTestAccess.find(replica, bytes).orElseThrow())
-            .map(Outcome.Found.class::isInstance)
+            .map(
+                outcome ->
+                    outcome instanceof Outcome.Found value
+                        && Arrays.equals(value.value(), SimClient.bytes(valueOf(key))))
             .toList();
     SimFailure.check(
         found.size() == 3 && Set.copyOf(found).size() == 1, "three replicas agree", key, found);
@@ -117,7 +130,11 @@ final class SweepClient {
   }
 
   private static Command.Write put(String key) {
-    return Commands.put(key, "the value of " + key);
+    return Commands.put(key, valueOf(key));
+  }
+
+  private static String valueOf(String key) {
+    return "the value of " + key;
   }
 
   /** The key stays in the first or the last shard, however often that splits. */

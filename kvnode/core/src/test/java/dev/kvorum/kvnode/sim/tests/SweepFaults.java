@@ -24,33 +24,33 @@ final class SweepFaults {
   private record Remedy(long atNanos, Runnable action) {}
 
   private final DirectedCluster cluster;
-  private final boolean areRepairsOvertaken;
+  private final LaggingNode lagging;
   private final List<Remedy> remedies = new ArrayList<>();
   private final Map<SimNode, Long> bootNanos = new HashMap<>();
 
-  /**
-   * @param areRepairsOvertaken whether copies, sweeps and snapshots run at full speed after an
-   *     error, while its repair waits. Otherwise they stay slow, and the repair overtakes them
-   */
-  SweepFaults(DirectedCluster cluster, boolean areRepairsOvertaken) {
-    this.areRepairsOvertaken = areRepairsOvertaken;
+  SweepFaults(DirectedCluster cluster, LaggingNode lagging) {
+    this.lagging = lagging;
     this.cluster = cluster;
   }
 
   /**
    * @param places the replicas that an error strikes; some of them may not exist yet
    */
-  void strike(SweepCase.Fault fault, SimNode node, List<Placement> places) {
+  void strike(SweepCase.Strike strike, SimNode node, List<Placement> places) {
     SimFaults disk = node.disk().faults();
-    switch (fault) {
+    List<Long> replicas =
+        places.stream().filter(place -> place.node() == node.id()).map(Placement::replica).toList();
+    switch (strike.fault()) {
       case READ_ERROR_IN_SOURCE, READ_ERROR_IN_TARGET ->
-          damage(node, places, EngineDamage.Kind.INDEX);
-      case WRITE_ERROR -> damage(node, places, EngineDamage.Kind.COMPACTED_BLOCK);
+          damage(node, replicas, EngineDamage.Kind.INDEX, strike.pace());
+      case WRITE_ERROR -> damage(node, replicas, EngineDamage.Kind.COMPACTED_BLOCK, strike.pace());
       case KILL -> cluster.kill(node);
       case POWER_CUT -> cluster.losePower(node);
       case FULL_DISK -> {
         disk.limitCapacity(node.disk().usedBytes());
         later(FULL_DISK_MILLIS, () -> disk.limitCapacity(Long.MAX_VALUE));
+        node.engines().withoutRoom().addAll(replicas);
+        later(FULL_DISK_MILLIS, node.engines().withoutRoom()::clear);
       }
     }
   }
@@ -61,9 +61,10 @@ final class SweepFaults {
     remedies.removeAll(due);
     due.forEach(each -> each.action().run());
     for (SimNode node : cluster.nodes()) {
-      if (!node.runs()
-          && bootNanos.computeIfAbsent(node, _ -> cluster.now() + DOWN_MILLIS * MILLI)
-              <= cluster.now()) {
+      if (node.runs() || lagging.mustStayDown(node)) {
+        bootNanos.remove(node);
+      } else if (bootNanos.computeIfAbsent(node, _ -> cluster.now() + DOWN_MILLIS * MILLI)
+          <= cluster.now()) {
         bootNanos.remove(node);
         cluster.boot(node);
       }
@@ -74,15 +75,12 @@ final class SweepFaults {
     return remedies.isEmpty() && cluster.nodes().stream().allMatch(SimNode::runs);
   }
 
-  private void damage(SimNode node, List<Placement> places, EngineDamage.Kind kind) {
+  private void damage(
+      SimNode node, List<Long> replicas, EngineDamage.Kind kind, SweepCase.Pace pace) {
     EngineDamage damage = node.engines().damage();
-    for (Placement place : places) {
-      if (place.node() == node.id()) {
-        damage.add(place.replica(), kind);
-        later(ERROR_MILLIS, () -> damage.mend(place.replica()));
-      }
-    }
-    if (areRepairsOvertaken) {
+    replicas.forEach(replica -> damage.add(replica, kind));
+    later(ERROR_MILLIS, () -> replicas.forEach(damage::mend));
+    if (pace == SweepCase.Pace.SLOW_REPAIR) {
       node.disk().faults().pretendSize(0);
       node.disk().faults().slowBackground(BUSY_MILLIS * MILLI);
       later(5_000, () -> node.disk().faults().slowBackground(0));

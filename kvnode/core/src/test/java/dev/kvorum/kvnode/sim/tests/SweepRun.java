@@ -4,6 +4,9 @@ import static dev.kvorum.kvnode.sim.tests.SplittingCluster.engineOf;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 
 import dev.kvorum.kvnode.engine.transfer.TransferringEngine;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.FinishedOperation;
+import dev.kvorum.kvnode.meta.OperationCause;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.ShardState;
@@ -15,11 +18,14 @@ import dev.kvorum.kvnode.sim.checkers.ConvergenceChecker;
 import dev.kvorum.kvnode.sim.tests.SweepCase.Lag;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Runs an operation in a simulated cluster. Two runs of a setting are equal until a fault strikes.
@@ -30,12 +36,16 @@ final class SweepRun implements AutoCloseable {
   /**
    * What a run without faults has shown.
    *
-   * @param stepMillis the time of each step since the operation began
    * @param ofFirstShard the replicas that the shard with the lowest hashes ever had
    * @param ofOtherShards those of all other shards
    */
-  record Plan(
-      List<Integer> stepMillis, List<Placement> ofFirstShard, List<Placement> ofOtherShards) {}
+  record Plan(List<Step> steps, List<Placement> ofFirstShard, List<Placement> ofOtherShards) {}
+
+  /**
+   * @param millis since the operation began
+   * @param node the ordinal of the node that takes the step
+   */
+  record Step(int millis, int node) {}
 
   /** A copy has about eight slices, and logs are so short that a node soon needs a snapshot. */
   private static final ReplicaContext.Limits LIMITS =
@@ -51,7 +61,7 @@ final class SweepRun implements AutoCloseable {
   private final DirectedCluster cluster;
   private final SweepFaults faults;
   private final SweepClient client;
-  private final SimNode spared;
+  private final LaggingNode lagging;
   private final BooleanSupplier isDriverDone;
   private int millis;
   private int probesUntilMillis = WRITING_MILLIS;
@@ -61,73 +71,69 @@ final class SweepRun implements AutoCloseable {
     SweptOperation operation = setting.operation();
     var shape = new Scenario.Shape(operation.nodes, operation.shardsBefore, 3, setting.engine());
     cluster = DirectedCluster.of(shape, LIMITS, DirectedCluster.WAL);
-    faults = new SweepFaults(cluster, setting.lag() == Lag.NONE);
     cluster.raiseLevel();
     client = new SweepClient(cluster);
-    spared =
-        cluster.others(cluster.leader()).stream()
-            .filter(node -> node != cluster.leaderOf(ShardDescriptor.META))
-            .filter(node -> cluster.isPlaced(cluster.shard(), node))
-            .findFirst()
-            .orElseThrow();
-    if (setting.lag() == Lag.MISSES_BEGINNING) {
-      leaveBehind(spared);
+    lagging = new LaggingNode(cluster, setting);
+    faults = new SweepFaults(cluster, lagging);
+    for (SimNode node : cluster.nodes()) {
+      node.disk().faults().pretendSize(nanosPerByte(node));
     }
-    cluster.nodes().forEach(node -> node.disk().faults().pretendSize(NANOS_PER_BYTE));
     isDriverDone = operation.begin(cluster);
-    switch (setting.lag()) {
-      case NONE -> {}
-      case MISSES_BEGINNING -> {
-        awaitCopy(cluster.others(spared));
-        spared.disk().faults().pretendSize(0);
-      }
-      case FALLS_BEHIND -> {
-        awaitCopy(List.of(spared));
-        leaveBehind(spared);
-        // So the installation of its snapshot lasts until a repair tries the files again.
-        spared.disk().faults().pretendSize(2 * NANOS_PER_BYTE);
-      }
-    }
   }
 
-  /** Waits until these nodes copy keys, or for two seconds, as some operations copy none. */
-  private void awaitCopy(List<SimNode> nodes) {
-    for (int i = 0; i < 2_000 && !nodes.stream().allMatch(SweepRun::copiesKeys); i++) {
-      cluster.pass(1);
-    }
+  /** The slow node still installs its snapshot when a repair tries the files again. */
+  private long nanosPerByte(SimNode node) {
+    return switch (node == lagging.node() ? setting.lag() : Lag.NONE) {
+      case NONE -> NANOS_PER_BYTE;
+      case MISSES_BEGINNING -> 0;
+      case FALLS_BEHIND -> 2 * NANOS_PER_BYTE;
+    };
   }
 
-  private static boolean copiesKeys(SimNode node) {
-    return dataReplicas(node).stream().anyMatch(replica -> engineOf(replica).isTransferring());
-  }
-
-  /** A step is any change of the map, or of a replica's phase, copy, sweep or durable state. */
+  /**
+   * Runs the operation without faults. A step is any change of a node's map, or of a replica's
+   * phase, copy, deletion of keys or durable state.
+   */
   Plan plan() {
-    List<Integer> stepMillis = new ArrayList<>();
+    List<Step> steps = new ArrayList<>();
     Set<Placement> ofFirst = new LinkedHashSet<>();
     Set<Placement> ofOthers = new LinkedHashSet<>();
-    List<Object> before = List.of();
+    Map<SimNode, List<Object>> seen = new HashMap<>();
     while (millis < WRITING_MILLIS || trouble().isPresent()) {
-      List<Object> now = observe();
-      if (!now.equals(before)) {
-        stepMillis.add(millis);
-        for (ShardDescriptor shard : dataShards()) {
-          (shard.id() == cluster.shard() ? ofFirst : ofOthers).addAll(shard.replicas());
+      for (SimNode node : cluster.nodes()) {
+        List<Object> now = observe(node);
+        if (!now.equals(seen.put(node, now))) {
+          steps.add(new Step(millis, node.ordinal()));
         }
       }
-      before = now;
+      for (ShardDescriptor shard : dataShards()) {
+        (shard.id() == cluster.shard() ? ofFirst : ofOthers).addAll(shard.replicas());
+      }
       passOneMilli();
     }
     check();
-    return new Plan(stepMillis, List.copyOf(ofFirst), List.copyOf(ofOthers));
+    SimFailure.check(client.hasWritten(), "most writes succeed without faults");
+    SimFailure.check(setting.lag() == Lag.NONE || lagging.hasLagged(), "a node lags as intended");
+    SimFailure.check(
+        !setting.operation().replacesAReplica()
+            || cluster.map().finished().stream().anyMatch(SweepRun::wasAskedForAndDone),
+        "a replica is replaced");
+    return new Plan(steps, List.copyOf(ofFirst), List.copyOf(ofOthers));
+  }
+
+  private static boolean wasAskedForAndDone(FinishedOperation ended) {
+    return ended.operation().course().cause() == OperationCause.ASKED
+        && ended.end() == FinishedOperation.End.DONE;
   }
 
   void run(List<SweepCase.Strike> strikes, Plan plan) {
     for (SweepCase.Strike strike : strikes) {
-      while (millis < plan.stepMillis().get(strike.step())) {
+      Step step = plan.steps().get(strike.step());
+      while (millis < step.millis()) {
         passOneMilli();
       }
-      victims(strike).forEach(node -> faults.strike(strike.fault(), node, places(strike, plan)));
+      victims(strike.scope(), step)
+          .forEach(node -> faults.strike(strike, node, places(strike, plan)));
       probesUntilMillis = Math.max(probesUntilMillis, millis + 300);
     }
     while (millis < probesUntilMillis || millis % 100 != 0 || trouble().isPresent()) {
@@ -141,29 +147,24 @@ final class SweepRun implements AutoCloseable {
     cluster.close();
   }
 
-  private void leaveBehind(SimNode node) {
-    long last = cluster.replica(node).status().last();
-    cluster.kill(node);
-    while (cluster.replica(cluster.leader()).status().base() <= last) {
-      cluster.write(SweepClient.probe(0));
-    }
-  }
-
-  /** A majority is the nodes that don't lag. Otherwise each node gets its turn. */
-  private List<SimNode> victims(SweepCase.Strike strike) {
-    SimNode inTurn = cluster.node(strike.step() % cluster.nodes().size());
-    return switch (strike.scope()) {
-      case ONE_NODE -> List.of(inTurn);
-      case MAJORITY -> cluster.others(setting.lag() == Lag.NONE ? inTurn : spared);
+  private List<SimNode> victims(SweepCase.Scope scope, Step step) {
+    SimNode next = cluster.node((step.node() + 1) % cluster.nodes().size());
+    return switch (scope) {
+      case ONE_NODE -> List.of(cluster.node(step.node()));
+      case MAJORITY -> cluster.others(setting.lag() == Lag.NONE ? next : lagging.node());
       case ALL_NODES -> cluster.nodes();
     };
   }
 
   /** The first shard is the parent of a split, and the receiver of a merge. */
   private List<Placement> places(SweepCase.Strike strike, Plan plan) {
-    boolean isFirstTheSource = setting.operation() != SweptOperation.MERGE;
-    boolean strikesSource = strike.fault() == SweepCase.Fault.READ_ERROR_IN_SOURCE;
-    return strikesSource == isFirstTheSource ? plan.ofFirstShard() : plan.ofOtherShards();
+    boolean isMerge = setting.operation() == SweptOperation.MERGE;
+    return switch (strike.fault()) {
+      case READ_ERROR_IN_SOURCE -> isMerge ? plan.ofOtherShards() : plan.ofFirstShard();
+      case READ_ERROR_IN_TARGET -> isMerge ? plan.ofFirstShard() : plan.ofOtherShards();
+      case WRITE_ERROR, KILL, POWER_CUT, FULL_DISK ->
+          Stream.concat(plan.ofFirstShard().stream(), plan.ofOtherShards().stream()).toList();
+    };
   }
 
   private void passOneMilli() {
@@ -180,18 +181,16 @@ final class SweepRun implements AutoCloseable {
         client.change();
       }
     }
+    lagging.advance(millis, client);
     cluster.pass(1);
     millis++;
     faults.runRemedies();
   }
 
-  private List<Object> observe() {
-    List<Object> seen = new ArrayList<>();
-    for (SimNode node : cluster.nodes()) {
-      seen.add(node.map().map(map -> map.version()));
-      dataReplicas(node).forEach(replica -> seen.add(observe(replica)));
-    }
-    return seen;
+  private static List<Object> observe(SimNode node) {
+    return List.of(
+        node.map().map(ClusterState::version),
+        dataReplicas(node).stream().map(SweepRun::observe).toList());
   }
 
   private static List<Object> observe(RaftReplica replica) {
@@ -212,7 +211,9 @@ final class SweepRun implements AutoCloseable {
 
   /** What the cluster has yet to finish or to repair. */
   private Optional<String> trouble() {
-    if (!faults.havePassed() || cluster.nodes().stream().anyMatch(n -> n.local().isEmpty())) {
+    if (!faults.havePassed()
+        || !lagging.isBack()
+        || cluster.nodes().stream().anyMatch(n -> n.local().isEmpty())) {
       return Optional.of("a fault has not passed");
     }
     if (!isDriverDone.getAsBoolean()) {
@@ -258,6 +259,8 @@ final class SweepRun implements AutoCloseable {
         "the operation has reached its aim",
         cluster.shards());
     client.checkAllReplicas();
+    var convergence = new ConvergenceChecker(cluster.context(), cluster.nodes());
+    dataShards().forEach(shard -> convergence.check(shard.id()));
   }
 
   private List<ShardDescriptor> dataShards() {
@@ -266,7 +269,7 @@ final class SweepRun implements AutoCloseable {
         .toList();
   }
 
-  private static List<RaftReplica> dataReplicas(SimNode node) {
+  static List<RaftReplica> dataReplicas(SimNode node) {
     return node.replicas().stream().filter(each -> each.shard() != ShardDescriptor.META).toList();
   }
 }

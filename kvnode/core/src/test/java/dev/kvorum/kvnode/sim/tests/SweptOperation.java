@@ -32,6 +32,15 @@ enum SweptOperation {
     this.shardsAfter = shardsAfter;
   }
 
+  /** Whether replicas take keys over from others on their node. */
+  boolean copiesKeys() {
+    return shardsBefore != shardsAfter;
+  }
+
+  boolean replacesAReplica() {
+    return this == MOVE || this == REBUILD;
+  }
+
   /** Returns a test of whether a client that drives the operation has finished. */
   BooleanSupplier begin(DirectedCluster cluster) {
     ShardDescriptor shard = cluster.shards().getFirst();

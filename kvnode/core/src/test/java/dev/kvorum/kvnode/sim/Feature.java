@@ -58,6 +58,8 @@ public enum Feature {
   RELAXED_SYNC(5),
   /** The threads of requests lose their processor while they read an engine. */
   SLOW_READS(7),
+  /** The thread that reads slices and snapshots loses its processor before it hands them over. */
+  LATE_SLICES(3),
   /** The clients of the first keyspace pause for so long that shards go quiet. */
   IDLE_PERIODS(2),
   /** Each byte stands for many, so that snapshots, splits and merges take seconds. */

@@ -63,6 +63,9 @@ final class ScenarioGenerator {
     if (kind == Kind.RECORDED && streams.deciding(Feature.TRANSACTIONS).nextBoolean()) {
       features.add(Feature.TRANSACTIONS);
     }
+    if (kind == Kind.INTERRUPTED && streams.of("late slices").nextBoolean()) {
+      features.add(Feature.LATE_SLICES);
+    }
     if (kind == Kind.RECOVERED && streams.deciding(Feature.FULL_HISTORY).nextInt(16) == 0) {
       features.addAll(Kind.RECORDED.features());
       features.add(Feature.TRANSACTIONS);

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.Message;
 import java.util.concurrent.atomic.AtomicLong;
@@ -11,7 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class InboundEntries {
   /** Smaller appends are not counted: a leader has only a few in flight. */
-  private static final int COUNTED_BYTES_MIN = 16 << 10;
+  private static final StepSize COUNTED_BYTES_MIN =
+      new StepSize("bytes of an append that is counted", 16 << 10, 64);
 
   private final long bytesMax;
   private final AtomicLong bytes = new AtomicLong();
@@ -29,7 +31,7 @@ public final class InboundEntries {
     } else if (message instanceof Message.SnapshotChunk chunk) {
       sum = chunk.bytes().length;
     }
-    return sum < COUNTED_BYTES_MIN ? 0 : sum;
+    return sum < COUNTED_BYTES_MIN.get() ? 0 : sum;
   }
 
   /** The appends of one replica. Used on the replica thread, except for {@link #admits}. */

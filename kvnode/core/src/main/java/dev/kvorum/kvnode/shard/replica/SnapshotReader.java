@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.log.DiskFile;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.LogPosition;
@@ -18,7 +19,8 @@ import java.util.function.ObjLongConsumer;
 /** Reads a file of {@link SnapshotWriter} once from begin to end and checks every block. */
 public final class SnapshotReader implements Iterator<KeyValue> {
 
-  private static final int PROGRESS_BYTES = 1 << 20;
+  private static final StepSize PROGRESS_BYTES =
+      new StepSize("bytes of a snapshot between rests", 1 << 20, 256);
 
   private final DiskFile file;
   private final CancellationCheck between;
@@ -108,7 +110,7 @@ public final class SnapshotReader implements Iterator<KeyValue> {
 
   private ByteBuffer nextBlock() throws IOException {
     between.throwIfCancelled();
-    if (position - reported >= PROGRESS_BYTES) {
+    if (position - reported >= PROGRESS_BYTES.get()) {
       progress.accept(new ByteProgress(position, file.size()), position - reported);
       reported = position;
     }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import java.io.IOException;
@@ -26,7 +27,8 @@ final class SnapshotStream implements AutoCloseable {
     }
   }
 
-  private static final int MEASURED_BYTES = 1 << 20;
+  private static final StepSize MEASURED_BYTES =
+      new StepSize("bytes of a snapshot measured together", 1 << 20, 256);
 
   private final SnapshotMark mark;
   private final View view;
@@ -59,7 +61,7 @@ final class SnapshotStream implements AutoCloseable {
     long before;
     do {
       before = counter.position();
-      writeUpTo(counter, before + MEASURED_BYTES);
+      writeUpTo(counter, before + MEASURED_BYTES.get());
       if (counter.position() == before) {
         return OptionalLong.of(before);
       }

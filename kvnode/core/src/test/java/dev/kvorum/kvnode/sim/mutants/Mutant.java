@@ -236,6 +236,11 @@ public enum Mutant {
   /** A child takes the keys that its parent has swept for deleted ones (safety rule 20). */
   TRUSTS_A_SWEPT_PARENT(DependencyMutations.trustsASweptParent()),
 
+  /** A slice copies a pair whose key was written or deleted since it was read (safety rule 20). */
+  UNDOES_A_WRITE_BY_A_SLICE(
+      Scenario.Kind.INTERRUPTED,
+      Mutation.returns("engine.transfer.ChangedKeys", "contains", false)),
+
   /** A parent is rebuilt while its files have keys that its child needs (safety rule D2). */
   REBUILDS_A_NEEDED_PARENT(DependencyMutations.rebuildsUnasked()),
 

@@ -3,13 +3,15 @@ package dev.kvorum.kvnode.sim.world;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 
 import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
+import dev.kvorum.kvnode.sim.Feature;
+import dev.kvorum.kvnode.sim.Scenario;
 import java.util.SplittableRandom;
 
 /**
  * The background threads of a node. Their work takes time in proportion to its bytes, so a small
  * shard behaves like one of any size: {@link SimFaults#pretendSize}.
  */
-record SimBackground(SimNode node, SplittableRandom random) {
+record SimBackground(SimNode node, Scenario scenario, SplittableRandom random) {
 
   /** A slice is counted as full, although it may be far larger than any shard here. */
   private static final long STEP_BYTES_MAX = 4 << 10;
@@ -20,6 +22,9 @@ record SimBackground(SimNode node, SplittableRandom random) {
   BackgroundQueues queues(Runnable afterwards) {
     var transfers =
         new SimThread(node, () -> node.shortly() + faults().backgroundNanos() / 16, afterwards);
+    if (scenario.has(Feature.LATE_SLICES)) {
+      transfers.letTasksWait(SlowReads.TRANSFER_THREAD);
+    }
     return new BackgroundQueues(
         new SimThread(node, this::taskNanos, afterwards),
         new SimThread(node, () -> taskNanos() + snapshotNanos(), afterwards),

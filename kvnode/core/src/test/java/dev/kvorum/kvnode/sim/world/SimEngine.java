@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** A real engine whose views can be closed when the simulated process dies. */
 final class SimEngine extends DelegatingEngine {
@@ -28,6 +29,8 @@ final class SimEngine extends DelegatingEngine {
     void beforeRead();
 
     void afterRead(byte[] key);
+
+    void afterView();
   }
 
   SimEngine(Engine engine, ReadDelays delays, long replica, EngineDamage damage, boolean isOnDisk) {
@@ -49,15 +52,34 @@ final class SimEngine extends DelegatingEngine {
 
   @Override
   public void apply(Batch batch) {
-    if (isOnDisk) {
-      damage.beforeWrite(replica);
-    }
+    beforeWrite();
     super.apply(batch);
   }
 
-  /** A restore writes new files. */
+  @Override
+  public void flush() {
+    beforeWrite();
+    super.flush();
+  }
+
+  @Override
+  public void compact(BooleanSupplier isCancelled) {
+    beforeWrite();
+    super.compact(isCancelled);
+  }
+
+  private void beforeWrite() {
+    if (isOnDisk) {
+      damage.beforeWrite(replica);
+    }
+  }
+
+  /** A restore writes new files, unless the whole store takes no writes. */
   @Override
   public void restore(Iterator<KeyValue> pairs, long appliedIndex) {
+    if (damage.stoppedBy().isPresent()) {
+      beforeWrite();
+    }
     super.restore(pairs, appliedIndex);
     damage.mend(replica);
   }
@@ -145,6 +167,7 @@ final class SimEngine extends DelegatingEngine {
     public void close() {
       open.remove(this);
       view.close();
+      delays.afterView();
     }
   }
 }

@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.engine.MemoryShare;
 import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.engine.gaps.GapSkippingEngine;
 import dev.kvorum.kvnode.node.EngineStores;
+import dev.kvorum.kvnode.sim.Scenario;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -37,6 +38,7 @@ public final class SimEngines {
   private static final long CACHE_BYTES = 2_000;
 
   private final EngineKind kind;
+  private final boolean hasGarbage;
   private final Set<Long> withoutRoom = new HashSet<>();
   private final SimEngine.ReadDelays delays;
   private Optional<Path> directory = Optional.empty();
@@ -44,8 +46,9 @@ public final class SimEngines {
   private Optional<EngineStores> stores = Optional.empty();
   private final List<SimEngine> engines = new ArrayList<>();
 
-  SimEngines(EngineKind kind, SimEngine.ReadDelays delays) {
-    this.kind = kind;
+  SimEngines(Scenario scenario, SimEngine.ReadDelays delays) {
+    kind = scenario.shape().engine();
+    hasGarbage = !scenario.isDirected();
     this.delays = delays;
   }
 
@@ -71,7 +74,7 @@ public final class SimEngines {
             damage,
             of != EngineKind.MEMORY);
     engines.add(engine);
-    return engine;
+    return hasGarbage && of != EngineKind.MEMORY ? new EngineWithGarbage(engine) : engine;
   }
 
   private static Engine cached(Engine engine) {

@@ -83,9 +83,7 @@ public final class SimNode {
     disk = new SimDisk(random.nextLong());
     disk.setRedundantFilesApart();
     disk.follow(context::now);
-    engines =
-        new SimEngines(
-            context.scenario().shape().engine(), new SlowReads(this, context.scenario(), random));
+    engines = new SimEngines(context.scenario(), new SlowReads(this, context.scenario(), random));
     shardTimeChecker = new ShardTimeChecker(context::now);
     clock = new SimClock(context::now, random, 0, this::after);
     id = format();

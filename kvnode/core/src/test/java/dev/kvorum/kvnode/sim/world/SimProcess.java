@@ -90,7 +90,7 @@ final class SimProcess implements SimPlatform.Host {
     this.random = random;
     this.membership = membership;
     replicaTurns = new ReplicaTurns(node.clock());
-    background = new SimBackground(node, random).queues(this::walTurn);
+    background = new SimBackground(node, context.scenario(), random).queues(this::walTurn);
     var self =
         new PeerIdentity(
             identity.nodeId(), identity.clusterId().map(UUID::fromString), identity.bootCounter());

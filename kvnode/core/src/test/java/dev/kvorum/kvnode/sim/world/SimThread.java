@@ -4,6 +4,7 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
@@ -15,7 +16,8 @@ final class SimThread implements Executor {
   private final Runnable afterwards;
   private final Deque<Runnable> tasks = new ArrayDeque<>();
   private boolean isBusy;
-  private boolean isRunningTask;
+  private Optional<Thread> running = Optional.empty();
+  private Optional<Executor> interruptible = Optional.empty();
   private long restNanos;
 
   /**
@@ -28,6 +30,20 @@ final class SimThread implements Executor {
     this.afterwards = afterwards;
   }
 
+  /** From now on each task runs on a thread of this name, and other events run while it waits. */
+  void letTasksWait(String threadName) {
+    var threads = new SimRequestThreads(node, () -> 0);
+    interruptible =
+        Optional.of(
+            task ->
+                threads.execute(
+                    () -> {
+                      Thread.currentThread().setName(threadName);
+                      task.run();
+                      node.after(0, this::ended);
+                    }));
+  }
+
   @Override
   public void execute(Runnable task) {
     tasks.add(task);
@@ -38,7 +54,7 @@ final class SimThread implements Executor {
 
   /** If the caller is a task of this thread, the next one begins so much later. */
   void rest(long more) {
-    if (isRunningTask) {
+    if (running.equals(Optional.of(Thread.currentThread()))) {
       restNanos += more;
     }
   }
@@ -55,10 +71,22 @@ final class SimThread implements Executor {
       node.after(100 * MILLI, this::first);
       return;
     }
+    if (interruptible.isPresent()) {
+      interruptible.get().execute(this::runTask);
+    } else {
+      runTask();
+      ended();
+    }
+  }
+
+  private void runTask() {
     restNanos = 0;
-    isRunningTask = true;
+    running = Optional.of(Thread.currentThread());
     tasks.removeFirst().run();
-    isRunningTask = false;
+    running = Optional.empty();
+  }
+
+  private void ended() {
     afterwards.run();
     if (restNanos > 0) {
       node.after(restNanos, this::next);

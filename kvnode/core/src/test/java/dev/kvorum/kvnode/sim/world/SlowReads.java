@@ -8,9 +8,13 @@ import dev.kvorum.kvnode.sim.clients.LockClient;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/** Lets entries be applied while a request reads. */
+/**
+ * Lets entries be applied while a request reads, and between the search for a slice and its use.
+ */
 record SlowReads(SimNode node, Scenario scenario, SplittableRandom random)
     implements SimEngine.ReadDelays {
+
+  static final String TRANSFER_THREAD = "transfers";
 
   @Override
   public void beforeRead() {
@@ -24,6 +28,13 @@ record SlowReads(SimNode node, Scenario scenario, SplittableRandom random)
   public void afterRead(byte[] key) {
     if (isSlow() && LockClient.isLock(Arrays.copyOfRange(key, 1, key.length))) {
       node.clock().parkNanos(this, random.nextLong(3_000 * MILLI));
+    }
+  }
+
+  @Override
+  public void afterView() {
+    if (Thread.currentThread().getName().equals(TRANSFER_THREAD) && random.nextInt(4) == 0) {
+      node.clock().sleepNanos(this, random.nextLong(50 * MILLI));
     }
   }
 

@@ -54,7 +54,8 @@ final class CleanupStage implements TransferStage {
     return snapshotIndex >= record.index();
   }
 
-  Optional<TransferSlice> next(long bytesMax) {
+  @Override
+  public Optional<TransferSlice> next(long bytesMax) {
     return durable
         ? Optional.of(slicedWalk.find(rest -> findTombstones(rest, bytesMax)))
         : Optional.empty();

@@ -82,15 +82,18 @@ record OverlayStage(
    * views may be older than the latest batch, because a key that has either of them never needs to
    * be copied again.
    */
-  TransferSlice next(long bytesMax) {
-    return walk.find(
-        rest -> {
-          try (View mine = own.view();
-              View theirs = source.engine().view()) {
-            ScannedRange read = ScannedRange.of(theirs, rest, bytesMax, source.isTransferred());
-            return new ScannedRange(undecided(read.found(), mine), read.next(), read.readBytes());
-          }
-        });
+  @Override
+  public Optional<TransferSlice> next(long bytesMax) {
+    return Optional.of(
+        walk.find(
+            rest -> {
+              try (View mine = own.view();
+                  View theirs = source.engine().view()) {
+                ScannedRange read = ScannedRange.of(theirs, rest, bytesMax, source.isTransferred());
+                return new ScannedRange(
+                    undecided(read.found(), mine), read.next(), read.readBytes());
+              }
+            }));
   }
 
   private List<KeyValue> undecided(List<KeyValue> pairs, View mine) {

@@ -36,6 +36,11 @@ sealed interface TransferStage
     return new VisibleView(own().view());
   }
 
+  /** Finds the next slice of this stage, if it has any. */
+  default Optional<TransferSlice> next(long bytesMax) {
+    return Optional.empty();
+  }
+
   /** Converts a batch to the one for the own engine. */
   default Batch toOwnBatch(Batch batch) {
     return batch;
@@ -65,6 +70,11 @@ sealed interface TransferStage
 
     @Override
     public View view() {
+      throw refusal();
+    }
+
+    @Override
+    public Optional<TransferSlice> next(long bytesMax) {
       throw refusal();
     }
 

@@ -164,12 +164,7 @@ public final class TransferringEngine extends DelegatingEngine {
   public Optional<TransferSlice> next(long bytesMax) {
     TransferStage seen = transferStage;
     try {
-      return switch (seen) {
-        case OverlayStage overlayStage -> Optional.of(overlayStage.next(bytesMax));
-        case CleanupStage cleanupStage -> cleanupStage.next(bytesMax);
-        case Idle _, Switching _ -> Optional.empty();
-        case AwaitingSource awaitingSource -> throw awaitingSource.refusal();
-      };
+      return seen.next(bytesMax);
     } catch (EngineException e) {
       throwIfStill(seen, e);
       return Optional.empty();
@@ -182,12 +177,12 @@ public final class TransferringEngine extends DelegatingEngine {
    * may be applied again.
    */
   public void applySlice(TransferSlice transferSlice) {
-    switch (transferStage) {
-      case OverlayStage overlayStage when overlayStage.walk().accepts(transferSlice) ->
-          copy(transferSlice, overlayStage);
-      case CleanupStage cleanupStage when cleanupStage.walk().accepts(transferSlice) ->
-          clear(transferSlice, cleanupStage);
-      case OverlayStage _, CleanupStage _, Idle _, Switching _, AwaitingSource _ -> {}
+    if (transferStage instanceof OverlayStage overlayStage
+        && overlayStage.walk().accepts(transferSlice)) {
+      copy(transferSlice, overlayStage);
+    } else if (transferStage instanceof CleanupStage cleanupStage
+        && cleanupStage.walk().accepts(transferSlice)) {
+      clear(transferSlice, cleanupStage);
     }
   }
 

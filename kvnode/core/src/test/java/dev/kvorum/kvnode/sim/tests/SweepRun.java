@@ -55,6 +55,10 @@ final class SweepRun implements AutoCloseable {
   private static final long NANOS_PER_BYTE = MILLI / 2;
 
   private static final int WRITING_MILLIS = 2_000;
+
+  /** Slow copies serve only to meet the faults. The limit for healing isn't meant for them. */
+  private static final int SLOW_MILLIS_MAX = 20_000;
+
   private static final int HEALING_MILLIS_MAX = 120_000;
 
   private final SweepCase.Setting setting;
@@ -170,6 +174,9 @@ final class SweepRun implements AutoCloseable {
   private void passOneMilli() {
     if (millis > HEALING_MILLIS_MAX) {
       SimFailure.check(trouble().isEmpty(), "the cluster heals by itself", trouble());
+    }
+    if (millis == SLOW_MILLIS_MAX) {
+      cluster.nodes().forEach(node -> node.disk().faults().pretendSize(0));
     }
     if (millis < probesUntilMillis && millis % 50 == 0) {
       client.probeBothHalves();

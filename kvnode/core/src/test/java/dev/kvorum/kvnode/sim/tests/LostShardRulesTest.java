@@ -7,15 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.LossCommand;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.ShardLoss;
+import dev.kvorum.kvnode.shard.machine.LockPage;
+import dev.kvorum.kvnode.shard.machine.PartitionLocks;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.world.SimNode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -119,6 +123,24 @@ class LostShardRulesTest {
     List<Outcome.OfWrite> later = send(cluster.node(0), put(0));
     cluster.until("the key is free", () -> !later.isEmpty());
     assertInstanceOf(Outcome.Created.class, later.getFirst());
+  }
+
+  /** Nobody knows whether the lost home has committed the write that the other shard prepared. */
+  @Test
+  void ruleD6_aPreparedWriteWhoseHomeIsFencedCanBeSaved() {
+    cluster.kill(home);
+    send(cluster.node(0), new Transaction(List.of(put(0), put(1)), Optional.empty()));
+    Keyspace keyspace = fence().keyspace();
+    cluster.pass(1_000);
+    List<LockPage> pages = new ArrayList<>();
+    cluster
+        .node(0)
+        .serveAdmin(
+            core -> pages.add(core.backups().undecided(cluster.map(), keyspace, LockPage.FIRST)));
+    cluster.until("it has read the locks", () -> !pages.isEmpty());
+    assertEquals(
+        List.of(put(0).hash()),
+        pages.getFirst().locks().stream().map(PartitionLocks::hash).toList());
   }
 
   private ShardLoss fence() {

@@ -17,7 +17,10 @@ final class DrawnStepSizes {
 
   static {
     StepSize.chooseWith(
-        size -> OF_THIS_RUN.get() instanceof DrawnStepSizes drawn ? drawn.of(size) : size.usual());
+        size -> {
+          DrawnStepSizes drawn = OF_THIS_RUN.get();
+          return drawn == null ? size.usual() : drawn.of(size);
+        });
   }
 
   private final RandomStreams streams;

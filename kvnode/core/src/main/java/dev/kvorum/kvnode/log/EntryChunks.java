@@ -23,10 +23,11 @@ final class EntryChunks {
   /** The position in the list, exclusive, at which the record that begins at {@code from} ends. */
   static int end(List<Entry> entries, int from) {
     int to = from + 1;
+    int bytesMax = RECORD_BYTES_MAX.get();
     long bytes = (long) RECORD_BYTES + bytesOf(entries.get(from));
     while (to < entries.size()) {
       bytes += bytesOf(entries.get(to));
-      if (bytes > RECORD_BYTES_MAX.get()) {
+      if (bytes > bytesMax) {
         break;
       }
       to++;

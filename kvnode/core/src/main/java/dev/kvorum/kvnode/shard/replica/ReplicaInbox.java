@@ -103,7 +103,7 @@ final class ReplicaInbox {
   /** Begins a turn with the waiting inputs. */
   void take(Collection<ReplicaInput> turn) {
     awake.set(false);
-    for (int i = 0; i < TURN_INPUTS_MAX.get(); i++) {
+    for (int left = TURN_INPUTS_MAX.get(); left > 0; left--) {
       ReplicaInput replicaInput = inputs.poll();
       if (replicaInput == null) {
         return;

@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 final class SweepClient {
 
   private static final int FIRST_KEYS = 32;
+  private static final List<String> PROBED_KEYS = List.of(keyIn(0, "none"), keyIn(1, "none"));
 
   private final DirectedCluster cluster;
   private final Set<String> present = new TreeSet<>();
@@ -45,7 +46,7 @@ final class SweepClient {
 
   /** A deletion of a key that doesn't exist makes a replica read, and adds nothing to copy. */
   static Command.Write probe(int half) {
-    return Commands.delete(keyIn(half, "none"));
+    return Commands.delete(PROBED_KEYS.get(half));
   }
 
   void probeBothHalves() {
@@ -94,21 +95,28 @@ final class SweepClient {
     }
   }
 
-  /** Fails if only some replicas have the key with its value. */
+  /** Fails if only some replicas have the key. */
   private boolean isOnAllReplicas(String key) {
     byte[] bytes = SimClient.bytes(key);
     List<Boolean> found =
         cluster.nodes().stream()
             .flatMap(node -> node.replica(cluster.owner(bytes)).stream())
             .map(replica -> RouteTestAccess.find(replica, bytes).orElseThrow())
-            .map(
-                outcome ->
-                    outcome instanceof Outcome.Found value
-                        && Arrays.equals(value.value(), SimClient.bytes(valueOf(key))))
+            .map(outcome -> isFound(key, outcome))
             .toList();
     SimFailure.check(
         found.size() == 3 && Set.copyOf(found).size() == 1, "three replicas agree", key, found);
     return found.getFirst();
+  }
+
+  /** Fails if the key has a value that was never written. */
+  private static boolean isFound(String key, Outcome outcome) {
+    if (!(outcome instanceof Outcome.Found found)) {
+      return false;
+    }
+    SimFailure.check(
+        Arrays.equals(found.value(), SimClient.bytes(valueOf(key))), "a key has its value", key);
+    return true;
   }
 
   private void send(Command command, Runnable acknowledged) {

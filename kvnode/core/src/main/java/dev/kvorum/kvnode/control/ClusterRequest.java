@@ -61,14 +61,17 @@ sealed interface ClusterRequest {
   /**
    * Measures the round trip. The answer is the node's room for writes, which nodes of release 0.2.0
    * leave out and ignore. Nodes of release 0.1.0 don't know it.
+   *
+   * @param wantsDate whether the answer is to have the node's date too
    */
-  record Ping() implements ClusterRequest {}
+  record Ping(boolean wantsDate) implements ClusterRequest {}
 
   default byte[] encode() {
     return switch (this) {
       case GetNodeReport(long backNanos) -> bytes(PeerRequestKind.NODE_REPORT, backNanos);
       case GetClusterView _ -> bytes(PeerRequestKind.CLUSTER_VIEW);
-      case Ping _ -> bytes(PeerRequestKind.PING);
+      case Ping(boolean wantsDate) ->
+          wantsDate ? bytes(PeerRequestKind.PING, FeatureLevel.DATES) : bytes(PeerRequestKind.PING);
       case GetBootstrapStatus _ -> bytes(PeerRequestKind.BOOTSTRAP_STATUS);
       case TransferLeadership(long shard, long toReplica) ->
           bytes(PeerRequestKind.TRANSFER_LEADERSHIP, shard, toReplica);
@@ -114,7 +117,7 @@ sealed interface ClusterRequest {
       return switch (PeerRequestKind.of(in.get())) {
         case NODE_REPORT -> new GetNodeReport(in.getLong());
         case CLUSTER_VIEW -> new GetClusterView();
-        case PING -> new Ping();
+        case PING -> new Ping(in.hasRemaining());
         case BOOTSTRAP_STATUS -> new GetBootstrapStatus();
         case TRANSFER_LEADERSHIP -> new TransferLeadership(in.getLong(), in.getLong());
         case CLUSTER_MAP -> new GetClusterMap(in.getLong());

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.control;
 
+import dev.kvorum.kvnode.health.ClusterClock;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -20,6 +21,7 @@ public final class ClusterRequestHandler implements RequestHandler {
   private final ClusterMap map;
   private final NodeReporter nodeReporter;
   private final NodePressure pressure;
+  private final ClusterClock clock;
   private final JoinQueue joinQueue;
   private final FeatureLevelUpgrade.Preparation levels;
 
@@ -34,12 +36,14 @@ public final class ClusterRequestHandler implements RequestHandler {
       ClusterMap map,
       NodeReporter nodeReporter,
       NodePressure pressure,
+      ClusterClock clock,
       JoinQueue joinQueue,
       FeatureLevelUpgrade.Preparation levels) {
     this.local = local;
     this.map = map;
     this.nodeReporter = nodeReporter;
     this.pressure = pressure;
+    this.clock = clock;
     this.joinQueue = joinQueue;
     this.levels = levels;
   }
@@ -61,12 +65,13 @@ public final class ClusterRequestHandler implements RequestHandler {
             .ifPresent(replica -> replica.transferLeadership(OptionalLong.of(toReplica)));
         reply.send(NOTHING);
       }
-      case ClusterRequest.Ping _ ->
+      case ClusterRequest.Ping(boolean wantsDate) ->
           reply.send(
               new PingReply(
                       pressure.report(),
                       Optional.of(local.health().own())
-                          .filter(_ -> map.allows(FeatureLevel.HEALTH)))
+                          .filter(_ -> map.allows(FeatureLevel.HEALTH)),
+                      wantsDate ? Optional.of(clock.report()) : Optional.empty())
                   .encode());
       case ClusterRequest.GetClusterMap(long than) -> reply.send(newerMap(than));
       case ClusterRequest.PrepareLevel(int level) ->

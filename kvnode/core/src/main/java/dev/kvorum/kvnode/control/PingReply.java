@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.control;
 
+import dev.kvorum.kvnode.health.DateReport;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
@@ -10,12 +11,20 @@ import java.util.Optional;
 
 /**
  * The answer to a ping. Without health it is the node's pressure report. With it, from feature
- * level 4 on: u8 format 2, u32 length of that report, the report, and the health as JSON.
+ * level 4 on: u8 format 2, u32 length of that report, the report, and the health as JSON. If the
+ * ping has asked for the date, u8 format 3 and the {@link DateReport} come before all that.
  */
-record PingReply(byte[] pressure, Optional<NodeHealth> health) {
+record PingReply(byte[] pressure, Optional<NodeHealth> health, Optional<DateReport> date) {
   private static final byte WITH_HEALTH = 2;
+  private static final byte WITH_DATE = 3;
 
   byte[] encode() {
+    byte[] rest = encodeWithoutDate();
+    return date.map(report -> report.encode(new WireBuffer().u8(WITH_DATE)).bytes(rest).done())
+        .orElse(rest);
+  }
+
+  private byte[] encodeWithoutDate() {
     return health
         .map(MetaJson::encode)
         .map(
@@ -31,13 +40,23 @@ record PingReply(byte[] pressure, Optional<NodeHealth> health) {
   }
 
   static PingReply decode(byte[] bytes) {
+    if (bytes.length == 0 || bytes[0] != WITH_DATE) {
+      return decode(bytes, Optional.empty());
+    }
+    ByteBuffer in = WireBuffer.in(bytes).position(1);
+    DateReport date = DateReport.decode(in);
+    return decode(WireBuffer.bytes(in), Optional.of(date));
+  }
+
+  private static PingReply decode(byte[] bytes, Optional<DateReport> date) {
     if (bytes.length == 0 || bytes[0] != WITH_HEALTH) {
-      return new PingReply(bytes, Optional.empty());
+      return new PingReply(bytes, Optional.empty(), date);
     }
     int begin = 1 + Integer.BYTES;
     int end = begin + WireBuffer.in(bytes).getInt(1);
     return new PingReply(
         Arrays.copyOfRange(bytes, begin, end),
-        MetaJson.decodeIfKnown(Arrays.copyOfRange(bytes, end, bytes.length), NodeHealth.class));
+        MetaJson.decodeIfKnown(Arrays.copyOfRange(bytes, end, bytes.length), NodeHealth.class),
+        date);
   }
 }

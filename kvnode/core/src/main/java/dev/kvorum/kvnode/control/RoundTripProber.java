@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.control;
 
+import dev.kvorum.kvnode.health.ClusterClock;
 import dev.kvorum.kvnode.health.HealthMonitor;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -18,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Measures the round trips to the other nodes by pings, one at a time to each. The answers also
- * have their {@link NodePressure} and their health.
+ * have their {@link NodePressure}, their health and their date.
  */
 public final class RoundTripProber {
 
@@ -34,6 +35,7 @@ public final class RoundTripProber {
   private final RoundTrips roundTrips;
   private final NodePressure pressure;
   private final HealthMonitor health;
+  private final ClusterClock clock;
   private final Map<Long, SentPing> latest = new HashMap<>();
   private long nextCheck;
 
@@ -44,7 +46,9 @@ public final class RoundTripProber {
       PeerNetwork peers,
       RoundTrips roundTrips,
       NodePressure pressure,
-      HealthMonitor health) {
+      HealthMonitor health,
+      ClusterClock clock) {
+    this.clock = clock;
     this.health = health;
     this.pressure = pressure;
     this.context = context;
@@ -66,11 +70,12 @@ public final class RoundTripProber {
     latest.keySet().retainAll(nodes);
     roundTrips.retain(nodes);
     pressure.retain(nodes);
+    clock.compare(nodes);
     for (long node : nodes) {
       if (node == context.self() || !isDue(node, now)) {
         continue;
       }
-      if (supportsPing(node)) {
+      if (knows(node, FeatureLevel.PINGS)) {
         ping(node);
       } else if (peers.level(node).isEmpty()) {
         pressure.silent(node);
@@ -89,8 +94,8 @@ public final class RoundTripProber {
         : age >= TIMEOUT_NANOS;
   }
 
-  private boolean supportsPing(long node) {
-    return peers.level(node).orElse(FeatureLevel.FIRST) >= FeatureLevel.PINGS;
+  private boolean knows(long node, int level) {
+    return peers.level(node).orElse(FeatureLevel.FIRST) >= level;
   }
 
   private void ping(long node) {
@@ -99,13 +104,14 @@ public final class RoundTripProber {
     PendingRequest request =
         peers.request(
             node,
-            new ClusterRequest.Ping().encode(),
+            new ClusterRequest.Ping(knows(node, FeatureLevel.DATES)).encode(),
             response -> {
               if (response instanceof PeerResponse.Replied(byte[] answer)) {
                 roundTrips.record(node, context.clock().nanos() - sentAt);
                 PingReply reply = PingReply.decode(answer);
                 pressure.reported(node, reply.pressure());
                 health.answered(node, reply.health());
+                reply.date().ifPresent(date -> clock.heard(node, date, sentAt));
               }
               hasEnded.set(true);
             });

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.control;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Operation.Merge;
@@ -57,7 +58,9 @@ final class ShardReconciler {
           .filter(RaftReplica::leads)
           .ifPresent(replica -> ask(replica, shard, now));
     }
-    if (!undecided.isEmpty() && now - timeLoggedNanos >= LOG_TIME_NANOS) {
+    if (!undecided.isEmpty()
+        && !map.allows(FeatureLevel.LOGGED_DATES)
+        && now - timeLoggedNanos >= LOG_TIME_NANOS) {
       timeLoggedNanos = now;
       undecided.forEach(merge -> logTime(merge, now));
     }
@@ -100,7 +103,10 @@ final class ShardReconciler {
     }
   }
 
-  /** Meta merges a donor with deadlines only when the receiver's log has the donor's time. */
+  /**
+   * Below feature level 6, meta merges a donor with deadlines only when the receiver's log has the
+   * donor's time.
+   */
   private void logTime(Merge merge, long now) {
     Optional<RaftReplica> receiver =
         local.replicaOfShard(merge.receiver()).filter(RaftReplica::leads);

@@ -155,6 +155,12 @@ public final class FeatureLevel {
    */
   public static final int DEPENDENCIES = 6;
 
+  /** Nodes that know it tell each other their dates, whichever level the cluster uses. */
+  public static final int DATES = 6;
+
+  /** Shards log the date and count outages, and merges shift the donor's deadlines. */
+  public static final int LOGGED_DATES = 6;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 6;
 

@@ -46,6 +46,11 @@ public record HashRange(long from, long to) {
     return first < end ? Optional.of(new HashRange(first, end)) : Optional.empty();
   }
 
+  /** The hashes of this range and of its neighbour. */
+  public HashRange join(HashRange neighbour) {
+    return new HashRange(Math.min(from, neighbour.from), Math.max(to, neighbour.to));
+  }
+
   public long size() {
     return to - from;
   }

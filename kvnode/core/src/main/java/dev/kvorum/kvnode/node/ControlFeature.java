@@ -35,7 +35,13 @@ final class ControlFeature implements NodeFeature {
     NodeContext context = node.context();
     handler =
         new ClusterRequestHandler(
-            node.local(), node.map(), reporter, node.pressure(), joinQueue, disk::prepareLevel);
+            node.local(),
+            node.map(),
+            reporter,
+            node.pressure(),
+            node.clock(),
+            joinQueue,
+            disk::prepareLevel);
     var tools =
         new FeatureLevelUpgrade.Tools(
             disk::prepareLevel, node.router()::change, node.deadlines(), node.threads());

@@ -20,7 +20,12 @@ record HealthFeature(HealthMonitor monitor, RoundTripProber prober) implements N
     return new HealthFeature(
         monitor,
         new RoundTripProber(
-            node.context(), node.peers(), node.meter().roundTrips(), node.pressure(), monitor));
+            node.context(),
+            node.peers(),
+            node.meter().roundTrips(),
+            node.pressure(),
+            monitor,
+            node.clock()));
   }
 
   @Override

@@ -114,7 +114,7 @@ final class HostingFeature implements NodeFeature {
 
   private ReplicaContext replicaContext() {
     return new ReplicaContext(
-        node.platform().clock(),
+        node.clock(),
         node.platform().disk(),
         node.log().wal(),
         node.peers(),

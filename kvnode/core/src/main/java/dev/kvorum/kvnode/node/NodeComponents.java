@@ -54,6 +54,7 @@ public final class NodeComponents {
    * @param balancer used while this node leads meta
    * @param finishUpgradeAfter how long all nodes run a new version before the cluster uses its
    *     formats, by the level that it uses now
+   * @param outageLimit the longest outage that counts against TTLs without consent
    */
   public record Options(
       SyncPolicy sync,
@@ -62,6 +63,7 @@ public final class NodeComponents {
       BalancerLimits balancer,
       IntFunction<Duration> finishUpgradeAfter,
       Duration sweepInterval,
+      Duration outageLimit,
       ComparisonOptions comparisons,
       RepairPolicy repairs) {}
 
@@ -119,7 +121,17 @@ public final class NodeComponents {
             raft.records(),
             raft.queues(),
             raft.retries());
-    features = List.of(hosting, disk, health, control, raft, leaderless, backups, comparisons);
+    features =
+        List.of(
+            hosting,
+            disk,
+            health,
+            new DateFeature(node),
+            control,
+            raft,
+            leaderless,
+            backups,
+            comparisons);
     features.forEach(feature -> handlers.putAll(feature.handlers()));
     overview = new OverviewHandler(node.threads());
     handlers.put(Handler.OVERVIEW, overview);

@@ -1,11 +1,11 @@
 package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.control.JoinQueue;
+import dev.kvorum.kvnode.health.ClusterClock;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.peer.PeerIdentity;
 import dev.kvorum.kvnode.peer.PeerNetwork;
 import dev.kvorum.kvnode.peer.RequestHandler;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.replica.NodeLiveness;
 import dev.kvorum.kvnode.shard.replica.NodePressure;
@@ -26,6 +26,7 @@ record NodeServices(
     NodeComponents.Options options,
     NodeWal log,
     NodeContext context,
+    ClusterClock clock,
     PeerNetwork peers,
     MessageDispatcher dispatcher,
     NodeLiveness liveness,
@@ -45,7 +46,7 @@ record NodeServices(
       RequestHandler requests,
       JoinQueue joinQueue)
       throws IOException {
-    Clock clock = platform.clock();
+    var clock = new ClusterClock(platform.clock(), self.node(), options.outageLimit());
     var map = new ClusterMap();
     var local = new LocalShards(clock, log::hasRoom, platform.readLimit(), platform.heap());
     var events = new EventLog(clock, map);
@@ -75,6 +76,7 @@ record NodeServices(
         options,
         log,
         context,
+        clock,
         peers,
         dispatcher,
         liveness,
@@ -93,10 +95,6 @@ record NodeServices(
 
   LocalShards local() {
     return context.local();
-  }
-
-  Clock clock() {
-    return context.clock();
   }
 
   Executor threads() {

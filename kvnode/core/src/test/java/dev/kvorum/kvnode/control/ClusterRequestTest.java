@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.kvorum.kvnode.control.NodeReport.Traffic;
 import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
 import dev.kvorum.kvnode.control.ObservedCluster.ShardSummary;
+import dev.kvorum.kvnode.health.ClusterClock;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.MetaJson;
@@ -103,6 +104,7 @@ class ClusterRequestTest {
             new ClusterMap(),
             nodeReporter,
             NodePressure.withoutPeers(),
+            new ClusterClock(Clock.SYSTEM, 1, ClusterClock.DEFAULT_OUTAGE_LIMIT),
             new JoinQueue(),
             (level, then, _) -> {
               prepared = level;

@@ -5,6 +5,7 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
 import dev.kvorum.kvnode.compare.ComparisonOptions;
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.health.ClusterClock;
 import dev.kvorum.kvnode.log.WalOptions;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.balance.BalancerLimits;
@@ -235,6 +236,7 @@ public record Scenario(
         balancerLimits(),
         _ -> finishUpgradeAfter(),
         sweepInterval(),
+        ClusterClock.DEFAULT_OUTAGE_LIMIT,
         comparisons(),
         repairs);
   }

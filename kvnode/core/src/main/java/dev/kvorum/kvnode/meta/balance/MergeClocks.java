@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.meta.balance;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardClock;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
@@ -7,9 +8,9 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /**
- * Compares the times of two shards that are to merge (safety rule A9). If the donor has keys with a
- * TTL, the merged shard goes on with the later time, and the keys of the other shard lose the
- * difference.
+ * Compares the times of two shards that are to merge below feature level 6 (safety rule A9). If the
+ * donor has keys with a TTL, the merged shard goes on with the later time, and the keys of the
+ * other shard lose the difference.
  */
 final class MergeClocks {
 
@@ -46,7 +47,8 @@ final class MergeClocks {
       ShardDescriptor donor,
       BiPredicate<ShardClock, ShardClock> ofReceiverAndDonor) {
     Optional<ShardClock> other = clock(context, donor).filter(ShardClock::hasDeadlines);
-    return other.isEmpty()
+    return context.state().level() >= FeatureLevel.LOGGED_DATES
+        || other.isEmpty()
         || clock(context, receiver)
             .filter(own -> ofReceiverAndDonor.test(own, other.get()))
             .isPresent();

@@ -40,6 +40,6 @@ final class ClockWatch {
   }
 
   private long leadMillis() {
-    return clock.wallMillis() - clock.nanos() / 1_000_000;
+    return clock.ownWallMillis() - clock.nanos() / 1_000_000;
   }
 }

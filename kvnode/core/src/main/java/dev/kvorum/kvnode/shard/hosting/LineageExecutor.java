@@ -18,9 +18,11 @@ import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ShardCommand;
 import dev.kvorum.kvnode.shard.machine.ShardLineage;
 import dev.kvorum.kvnode.shard.machine.ShardState;
+import dev.kvorum.kvnode.shard.machine.ShiftedEngine;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -87,23 +89,24 @@ record LineageExecutor(
   private Origin resume(LocalReplica local, LocalReplica source) {
     TransferringEngine engine = local.engine();
     if (engine.awaitsSource()) { // not after an attempt that found no room
-      byte[] range = engine.transfer().orElseThrow().range();
+
       Engine from = checked(local, source, local.dependencyOfEngine().orElseThrow());
-      engine.resume(source(from, WireBuffer.hashes(WireBuffer.in(range))));
+      engine.resume(source(from, engine.transfer().orElseThrow()));
     }
     return new Origin.NewMember();
   }
 
   private Origin prepareChild(LocalReplica child, Ancestry.Split split) {
     ChildOrigin childOrigin = split.origin();
-    HashRange range = childOrigin.child().range();
+    KeyTransfer transfer =
+        transferFrom(split.parent(), childOrigin.index(), childOrigin.child().range(), 0);
     Engine parent = checked(child, split.parent(), split.dependency());
     child
         .engine()
         .begin(
             childOrigin.firstBatch(LogPosition.FOUNDING.index(), parent),
-            transferFrom(split.parent(), childOrigin.index(), range),
-            source(parent, range));
+            transfer,
+            source(parent, transfer));
     return new Origin.SplitChild(split.inParent(), childOrigin.child().members());
   }
 
@@ -119,12 +122,21 @@ record LineageExecutor(
         });
   }
 
-  private static KeyTransfer transferFrom(LocalReplica source, long index, HashRange range) {
-    return new KeyTransfer(source.replica(), index, new WireBuffer().hashes(range).done());
+  private static KeyTransfer transferFrom(
+      LocalReplica source, long index, HashRange range, long shiftMillis) {
+    WireBuffer keys = new WireBuffer().hashes(range);
+    if (shiftMillis != 0) {
+      keys.u64(shiftMillis);
+    }
+    return new KeyTransfer(source.replica(), index, keys.done());
   }
 
-  private static SourceEngine source(Engine engine, HashRange range) {
-    return new SourceEngine(engine, pair -> EngineKeys.isValueOf(range, pair.key()));
+  private static SourceEngine source(Engine engine, KeyTransfer transfer) {
+    ByteBuffer keys = WireBuffer.in(transfer.range());
+    HashRange range = WireBuffer.hashes(keys);
+    long shiftMillis = keys.hasRemaining() ? keys.getLong() : 0;
+    return new SourceEngine(
+        ShiftedEngine.of(engine, shiftMillis), pair -> EngineKeys.isValueOf(range, pair.key()));
   }
 
   @Override
@@ -147,14 +159,14 @@ record LineageExecutor(
   }
 
   @Override
-  public void absorb(ShardCommand.Absorb absorb, Engine target, Batch batch) {
+  public void absorb(ShardCommand.Absorb absorb, long shiftMillis, Engine target, Batch batch) {
     LocalReplica donor = lineage.ofShard(absorb.donor()).orElseThrow();
-    var keyTransfer = transferFrom(donor, absorb.frozenIndex(), absorb.range());
+    var keyTransfer = transferFrom(donor, absorb.frozenIndex(), absorb.range(), shiftMillis);
     LocalReplica receiver = lineage.withEngine(target).orElseThrow();
     Dependency dependency = onDonor(absorb, batch.appliedIndex()).orElseThrow();
     receiver
         .engine()
-        .begin(batch, keyTransfer, source(checked(receiver, donor, dependency), absorb.range()));
+        .begin(batch, keyTransfer, source(checked(receiver, donor, dependency), keyTransfer));
     leaderOf(target)
         .ifPresent(
             leader ->

@@ -120,6 +120,15 @@ record ChangedRow(Change change, long stampMillis, byte[] key) {
     return WireBuffer.in(bytes).getLong(1);
   }
 
+  /** Adds to the stamp of an encoded row, and to the deadline of a renewal. */
+  static byte[] shifted(byte[] bytes, long millis) {
+    ByteBuffer row = WireBuffer.in(bytes.clone()).putLong(1, stampOf(bytes) + millis);
+    if (bytes[0] == RENEWAL && row.getLong(HEADER_BYTES) != StoredValue.NEVER) {
+      row.putLong(HEADER_BYTES, row.getLong(HEADER_BYTES) + millis);
+    }
+    return row.array();
+  }
+
   static boolean hasValueRow(byte[] bytes) {
     return (bytes[0] & HAS_VALUE_ROW) != 0;
   }

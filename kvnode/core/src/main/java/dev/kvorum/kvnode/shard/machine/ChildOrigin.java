@@ -29,9 +29,9 @@ public record ChildOrigin(
 
   /**
    * The first state of a replica of the child, without its values: the range, the counters, the
-   * idempotency keys, locks and decisions of that range, the writers and the fences. These are read
-   * from the parent's engine, which keeps them unchanged as of the split until it removes the
-   * child's keys.
+   * idempotency keys, locks and decisions of that range, the writers, the fences and the {@link
+   * TimeState}. These are read from the parent's engine, which keeps them unchanged as of the split
+   * until it removes the child's keys.
    *
    * @param index of the child's log that it begins at
    * @param parent the engine of the parent's replica, at the split or after it
@@ -45,6 +45,7 @@ public record ChildOrigin(
     copy(parent, EngineKeys.locks(child.range()), batch);
     copy(parent, EngineKeys.decisions(child.range()), batch);
     copy(parent, EngineKeys.fences(child.range().from()), batch);
+    copy(parent, KeyRange.prefix(EngineKeys.time(child.range().from())), batch);
     return batch;
   }
 

@@ -41,11 +41,13 @@ public final class CommandCodec {
   private static final byte CLEAN_UP = 9;
   static final byte ADD = 10;
   static final byte ADD_WITH_TTL_IF_NONE = 11;
+  private static final byte TIME = 20;
   private static final int STAMP_AT = 1;
   private static final int OPERATION_AT = STAMP_AT + Long.BYTES;
   private static final int REQUEST_ID_AT = OPERATION_AT + 2 + Long.BYTES;
   private static final int KEY_BYTES_MAX = 0xffff;
   private static final int FIXED_BYTES = 1 + Long.BYTES + 1 + 1 + Long.BYTES + 1 + Short.BYTES;
+  static final int EXPIRE_BYTES = FIXED_BYTES + Integer.BYTES;
 
   private CommandCodec() {}
 
@@ -95,7 +97,7 @@ public final class CommandCodec {
    * any key, and u32, the most rows of the expiry index to look at.
    */
   public static byte[] expire(int rowsMax) {
-    return ByteBuffer.allocate(FIXED_BYTES + Integer.BYTES)
+    return ByteBuffer.allocate(EXPIRE_BYTES)
         .order(ByteOrder.LITTLE_ENDIAN)
         .put(VERSION)
         .putLong(0)
@@ -117,6 +119,18 @@ public final class CommandCodec {
   /** Whether a command is made by {@link #cleanUp}. */
   public static boolean isCleanUp(byte[] encoded) {
     return operationOf(encoded) == CLEAN_UP;
+  }
+
+  /** The first bytes of a {@link TimeCommand}. */
+  static byte[] timeHeader() {
+    byte[] encoded = expire(0);
+    encoded[OPERATION_AT] = TIME;
+    return encoded;
+  }
+
+  /** Whether a command is a {@link TimeCommand}. */
+  public static boolean isTime(byte[] encoded) {
+    return operationOf(encoded) == TIME;
   }
 
   /** How many values a command stores at most. */
@@ -181,13 +195,19 @@ public final class CommandCodec {
       loadedRows(encoded);
       return FeatureLevel.RESTORES;
     }
+    if (isTime(encoded)) {
+      TimeCommand.decode(encoded);
+      return FeatureLevel.LOGGED_DATES;
+    }
     int level = decodeKeys(encoded).featureLevel();
     return forwardIdOf(encoded).isPresent() ? Math.max(level, FeatureLevel.FORWARD_IDS) : level;
   }
 
-  /** Whether a command is made by {@link #expire} or {@link #cleanUp}. */
+  /**
+   * Whether a command is made by {@link #expire} or {@link #cleanUp}, or is a {@link TimeCommand}.
+   */
   public static boolean isExpire(byte[] encoded) {
-    return operationOf(encoded) == EXPIRE || isCleanUp(encoded);
+    return operationOf(encoded) == EXPIRE || isCleanUp(encoded) || isTime(encoded);
   }
 
   /**
@@ -206,8 +226,7 @@ public final class CommandCodec {
 
   /** The time of {@link #catchUp}; 0 for any other command that expires keys. */
   static long catchUpMillis(byte[] encoded) {
-    int at = FIXED_BYTES + Integer.BYTES;
-    return encoded.length > at ? littleEndian(encoded).getLong(at) : 0;
+    return encoded.length > EXPIRE_BYTES ? littleEndian(encoded).getLong(EXPIRE_BYTES) : 0;
   }
 
   /** How many rows an {@link #expire} command looks at. */

@@ -46,7 +46,8 @@ public final class EngineKeys {
   private static final byte DECISION = 7;
   private static final byte FENCE = 8;
   private static final byte CHANGED_VALUE = 9;
-  private static final int EXPIRY_PREFIX_BYTES = 1 + Long.BYTES;
+  private static final byte TIME = 10;
+  static final int EXPIRY_PREFIX_BYTES = 1 + Long.BYTES;
   private static final int ATTEMPT_KEY_BYTES = 1 + 4 * Integer.BYTES + 2 * Long.BYTES;
   private static final int WRITER_PREFIX_BYTES = 1 + Integer.BYTES;
 
@@ -143,7 +144,7 @@ public final class EngineKeys {
   public static boolean belongsTo(HashRange range, byte[] engineKey) {
     return switch (engineKey[0]) {
       case DATA -> range.contains(PartitionKey.hash(userKeyOf(engineKey)));
-      case DEDUPE, WRITER, LOCKS, DECISION, FENCE ->
+      case DEDUPE, WRITER, LOCKS, DECISION, FENCE, TIME ->
           range.contains(ByteBuffer.wrap(engineKey).getInt(1));
       case EXPIRY -> range.contains(PartitionKey.hash(userKeyOfExpiry(engineKey)));
       case CHANGE, CHANGED_VALUE -> range.contains(hashOfChange(engineKey));
@@ -165,7 +166,7 @@ public final class EngineKeys {
   /** Whether an engine key is ever looked up outside a view, where a cache helps. */
   public static boolean isReadByKey(byte[] engineKey) {
     return switch (engineKey[0]) {
-      case EXPIRY, CHANGE, CHANGED_VALUE, WRITER, LOCKS, DECISION, FENCE -> false;
+      case EXPIRY, CHANGE, CHANGED_VALUE, WRITER, LOCKS, DECISION, FENCE, TIME -> false;
       default -> true;
     };
   }
@@ -231,6 +232,11 @@ public final class EngineKeys {
 
   static long nodeOfFence(byte[] fenceKey) {
     return WireBuffer.in(fenceKey).getLong(1 + Integer.BYTES);
+  }
+
+  /** The {@link TimeState} of the shard that begins at a hash. */
+  static byte[] time(long firstHash) {
+    return beginningWith(TIME, firstHash);
   }
 
   static void forEach(Engine engine, KeyRange range, Consumer<KeyValue> action) {

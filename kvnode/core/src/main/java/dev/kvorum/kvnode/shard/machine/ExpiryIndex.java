@@ -29,6 +29,9 @@ final class ExpiryIndex {
   /** A locked key whose deadline has passed is looked at again after this time. */
   private static final long LOCKED_RETRY_MILLIS = 500;
 
+  /** A step of {@link #shorten} ends when it has read values of this size. */
+  private static final int SHORTENED_BYTES_MAX = 1 << 20;
+
   private final Engine engine;
   private final VersionedValues values;
   private final LongAdder expiredKeys = new LongAdder();
@@ -70,6 +73,42 @@ final class ExpiryIndex {
       if (!due.hasNext()) {
         searchFrom = EngineKeys.expiry(nowMillis, NOTHING);
       }
+    }
+  }
+
+  /**
+   * Takes a gap off the next deadlines that were set before it. Returns the row at which to go on,
+   * unless all are done.
+   */
+  Optional<byte[]> shorten(TimeGap gap, HashRange own, long nowMillis, int rowsMax, Batch batch) {
+    var rest = new KeyRange(gap.nextRow(), EngineKeys.ALL_EXPIRY.end());
+    try (View view = engine.view();
+        Cursor rows = view.scan(rest, Direction.FORWARD)) {
+      long bytes = 0;
+      for (int taken = 0; rows.hasNext(); ) {
+        byte[] row = rows.next().key();
+        if (EngineKeys.belongsTo(own, row) && (taken++ == rowsMax || bytes > SHORTENED_BYTES_MAX)) {
+          return Optional.of(row);
+        }
+        if (EngineKeys.belongsTo(gap.hashes(), row)) {
+          byte[] key = EngineKeys.userKeyOfExpiry(row);
+          Optional<byte[]> stored = values.find(EngineKeys.data(key));
+          bytes += stored.map(value -> value.length).orElse(0);
+          stored.ifPresent(value -> shortenLife(key, value, gap, nowMillis, batch));
+        }
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** A key whose life is over expires now, and the next removal of expired keys finds its row. */
+  private void shortenLife(byte[] key, byte[] stored, TimeGap gap, long nowMillis, Batch batch) {
+    long deadline = StoredValue.deadlineOf(stored);
+    if (deadline != StoredValue.NEVER
+        && !StoredValue.isExpired(deadline, nowMillis)
+        && StoredValue.setMillisOf(stored) < gap.stampMillis()) {
+      long shortened = Math.max(nowMillis, deadline - gap.millis());
+      values.setDeadline(key, stored, shortened, gap.stampMillis(), nowMillis, batch);
     }
   }
 
@@ -148,7 +187,12 @@ final class ExpiryIndex {
 
   /** Whether any own key has a row. All replicas give the same answer. */
   boolean hasRows(HashRange own) {
-    return nextMillis(own, Long.MAX_VALUE) != StoredValue.NEVER;
+    return earliestMillis(own) != StoredValue.NEVER;
+  }
+
+  /** The stamp at which the first row of an own key is due. All replicas give the same answer. */
+  long earliestMillis(HashRange own) {
+    return nextMillis(own, Long.MAX_VALUE);
   }
 
   private long nextMillis(HashRange own, long skippedMax) {

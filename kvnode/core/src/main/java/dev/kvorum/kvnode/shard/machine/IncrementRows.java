@@ -4,11 +4,11 @@ import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
@@ -20,10 +20,15 @@ import java.util.function.Function;
  * Finds the keys that have changed in a view after some positions, for an incremental backup. A key
  * may come twice. The locked keys come first: their state in a cut is in no row of the history.
  *
+ * @param shifted the hashes whose deadlines a merge may have shifted after their positions. All
+ *     their keys with a TTL count as changed (safety rule H8)
  * @param rowOf gives the row of a key as the cut has it
  */
 record IncrementRows(
-    CommittedView view, List<HistoryPart> parts, Function<byte[], BackupRow> rowOf) {
+    CommittedView view,
+    List<HistoryPart> parts,
+    List<HashRange> shifted,
+    Function<byte[], BackupRow> rowOf) {
   /** Empty if the view's history lacks changes after the positions (safety rule H3). */
   static Optional<IncrementRows> after(
       List<WatchPosition> positions,
@@ -33,16 +38,30 @@ record IncrementRows(
     NavigableMap<Long, Watermark> watermarks = ChangeIndex.watermarks(view.below());
     List<HistoryPart> parts = HistoryPart.of(watermarks, positions, state.range());
     long version = Counters.decode(view.below().get(EngineKeys.COUNTERS)).version();
+    long shiftedVersion =
+        view.below()
+            .get(EngineKeys.time(state.range().from()))
+            .map(TimeState::decode)
+            .orElse(TimeState.NONE)
+            .shiftedVersion();
+    List<HashRange> shifted =
+        parts.stream()
+            .map(HistoryPart::position)
+            .filter(position -> position.version() < shiftedVersion)
+            .map(WatchPosition::range)
+            .toList();
     return state.settings().keeps(HistoryKeeps.RENEWALS)
             && HistoryPart.hasAll(watermarks, positions, state.range())
             && parts.stream().allMatch(part -> part.position().version() <= version)
         ? Optional.of(
-            new IncrementRows(view, parts.stream().map(HistoryPart::skipGap).toList(), rowOf))
+            new IncrementRows(
+                view, parts.stream().map(HistoryPart::skipGap).toList(), shifted, rowOf))
         : Optional.empty();
   }
 
   /**
-   * @param from the engine key of a locked key or of a row of the history; empty for the first
+   * @param from the engine key of a locked key, or of a row of the expiry index or the history;
+   *     empty for the first
    * @param bytesMax how much to read, with the rows that are left out; a larger row comes alone
    */
   ShardView.Rows read(byte[] from, int bytesMax) {
@@ -52,17 +71,36 @@ record IncrementRows(
         return page.endingBefore(locked);
       }
     }
-    KeyRange all = EngineKeys.changesAfter(HistoryPart.reached(parts));
-    byte[] start = Arrays.compareUnsigned(from, all.start()) > 0 ? from : all.start();
-    try (Cursor rows = view.below().scan(new KeyRange(start, all.end()), Direction.FORWARD)) {
+    var rest = new KeyRange(from, new byte[0]);
+    Optional<byte[]> next =
+        shifted.isEmpty()
+            ? Optional.empty()
+            : fill(page, rest.intersect(EngineKeys.ALL_EXPIRY), this::shiftedKeyOf);
+    if (next.isEmpty()) {
+      KeyRange changes = rest.intersect(EngineKeys.changesAfter(HistoryPart.reached(parts)));
+      next = fill(page, changes, row -> keyOf(IndexedChange.decode(row)));
+    }
+    return new ShardView.Rows(page.rows, next);
+  }
+
+  /** Returns the first row for which the page had no room. */
+  private Optional<byte[]> fill(
+      Page page, KeyRange range, Function<KeyValue, Optional<byte[]>> keyOfRow) {
+    try (Cursor rows = view.below().scan(range, Direction.FORWARD)) {
       while (rows.hasNext()) {
         KeyValue row = rows.next();
-        if (!page.add(row.key(), keyOf(IndexedChange.decode(row)))) {
-          return page.endingBefore(row.key());
+        if (!page.add(row.key(), keyOfRow.apply(row))) {
+          return Optional.of(row.key());
         }
       }
     }
-    return new ShardView.Rows(page.rows, Optional.empty());
+    return Optional.empty();
+  }
+
+  private Optional<byte[]> shiftedKeyOf(KeyValue expiry) {
+    return shifted.stream().anyMatch(hashes -> EngineKeys.belongsTo(hashes, expiry.key()))
+        ? Optional.of(EngineKeys.userKeyOfExpiry(expiry.key()))
+        : Optional.empty();
   }
 
   /** Empty for a change before its position, and for one that a later change has outdated. */

@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
-import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.ShardSettings;
@@ -18,6 +17,7 @@ import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The state machine of a shard: its range of hashes, the keys in it with values and versions,
@@ -31,19 +31,14 @@ public final class KeyValueMachine implements StateMachine {
   /** Rows of the change index that a command removes, for each key that it may expire. */
   private static final int TRIMMED_FOR_EACH = 10;
 
-  /**
-   * Commands in a batch that may each hold one of the largest values, or two. The size of a batch
-   * changes no result.
-   */
-  private static final int STORED_VALUES_MAX =
-      Math.clamp(HeapBudget.ofThisJvm().bytes() / (8 << 20), 1, 16);
-
   private final Engine engine;
   private final ShardLineage shardLineage;
   private final Optional<ShardState> founding;
   private final VersionedValues versionedValues;
   private final ExpiryIndex expiryIndex;
   private final ExpiryIndexUpgrade expiryUpgrade;
+  private final ShardTime time;
+  private final ReadyEntries readyEntries;
   private final ChangeIndex changeIndex;
   private final ChangeReader changeReader;
   private final RequestTables requestTables = new RequestTables();
@@ -81,6 +76,8 @@ public final class KeyValueMachine implements StateMachine {
         new VersionedValues(engine, changeIndex, transactions.locks(), this::nextVersion);
     expiryIndex = new ExpiryIndex(engine, versionedValues);
     expiryUpgrade = new ExpiryIndexUpgrade(engine, expiryIndex, versionedValues);
+    time = new ShardTime(engine, expiryIndex, versionedValues);
+    readyEntries = new ReadyEntries(engine, shardLineage);
     reload();
   }
 
@@ -105,6 +102,11 @@ public final class KeyValueMachine implements StateMachine {
    */
   public long nextExpiryMillis() {
     return nextExpiryMillis;
+  }
+
+  /** Thread-safe. */
+  public TimeState time() {
+    return time.state();
   }
 
   /** Whether keys may have a TTL, also in a frozen shard, where none expires. Thread-safe. */
@@ -249,76 +251,9 @@ public final class KeyValueMachine implements StateMachine {
     changeListener.reset(counters.version());
   }
 
-  /**
-   * A shard command is a batch of its own: the entries after it need the engine that it produces.
-   * So is the removal of expired keys and old changes, which needs an engine with all entries
-   * before it, and a load of a backup's rows. Commands that rewrite stored values are few in a
-   * batch: a megabyte of them could rewrite gigabytes.
-   */
   @Override
   public int ready(List<Entry> entries) {
-    int others = 0;
-    int stored = 0;
-    while (others < entries.size() && !isAlone(entries.get(others)) && stored < STORED_VALUES_MAX) {
-      stored += CommandCodec.usesStoredValues(entries.get(others).data()) ? 1 : 0;
-      others++;
-    }
-    if (others > 0) {
-      return others;
-    }
-    if (entries.getFirst().kind() != EntryKind.SHARD) {
-      return 1;
-    }
-    ShardCommand command = ShardCommandCodec.decode(entries.getFirst().data());
-    return isReady(command, entries.getFirst().position()) ? 1 : 0;
-  }
-
-  private static boolean isAlone(Entry entry) {
-    return switch (entry.kind()) {
-      case SHARD -> true;
-      case COMMAND -> CommandCodec.isExpire(entry.data()) || CommandCodec.isLoad(entry.data());
-      case NOOP, MEMBERSHIP -> false;
-    };
-  }
-
-  private boolean isReady(ShardCommand command, LogPosition at) {
-    if (ShardState.after(state, command, at, counters).isEmpty()) {
-      return true;
-    }
-    return switch (command) {
-      case ShardCommand.Split _ -> shardLineage.canSplit(state.orElseThrow());
-      case ShardCommand.Absorb absorb -> {
-        shardLineage.noteFreezeCommitted(absorb.donor(), absorb.frozenIndex());
-        yield shardLineage.canAbsorb(engine, absorb.range())
-            && hasFrozen(absorb, at.index())
-            && shardLineage.recordClaim(engine, absorb, at.index());
-      }
-      case ShardCommand.Begin _,
-          ShardCommand.Freeze _,
-          ShardCommand.Unfreeze _,
-          ShardCommand.Configure _,
-          ShardCommand.Compare _ ->
-          true;
-    };
-  }
-
-  /**
-   * Whether the donor's replica on this node has applied everything up to the freeze. Then its
-   * state stays as it is until this machine has taken it over.
-   */
-  private boolean hasFrozen(ShardCommand.Absorb absorb, long index) {
-    shardLineage.claim(engine, absorb, index);
-    boolean hasFrozen =
-        shardLineage
-            .machine(absorb.donor())
-            .flatMap(KeyValueMachine::shardState)
-            .flatMap(ShardState::frozen)
-            .filter(frozen -> frozen.index() == absorb.frozenIndex())
-            .isPresent();
-    if (!hasFrozen) {
-      shardLineage.endClaim(engine);
-    }
-    return hasFrozen;
+    return readyEntries.count(entries, state, counters);
   }
 
   @Override
@@ -328,7 +263,9 @@ public final class KeyValueMachine implements StateMachine {
       applyShardCommand(ShardCommandCodec.decode(first.data()), first.position());
       publishCounters();
       applied.applied(first, new WriteResult.Ended(new Outcome.Replaced(first.index())));
-    } else if (isAlone(first)) {
+    } else if (first.kind() == EntryKind.COMMAND && CommandCodec.isTime(first.data())) {
+      applied.applied(first, applyTimeCommand(first));
+    } else if (ReadyEntries.isAlone(first)) {
       applied.applied(first, CommandCodec.isLoad(first.data()) ? load(first) : expire(first));
     } else {
       applyAll(entries, applied);
@@ -386,6 +323,27 @@ public final class KeyValueMachine implements StateMachine {
     changeIndex.trim(
         own.get(), counters.version(), counters.stampMillis(), TRIMMED_FOR_EACH * rowsMax, batch);
     versionedValues.batchEnds();
+    return finishRemovals(batch);
+  }
+
+  /** A shard that was never written gets no time by it, as a restore may still fill that shard. */
+  private WriteResult applyTimeCommand(Entry entry) {
+    var batch = Batch.cold(entry.index());
+    long advance =
+        state.map(shard -> time.apply(entry, shard, counters.stampMillis(), batch)).orElse(0L);
+    if (state.filter(ShardState::isServing).isEmpty()) {
+      engine.apply(batch);
+      return new WriteResult.KeyNotInShard();
+    }
+    if (counters.stampMillis() != 0) {
+      advanceStamp(entry);
+      skip(advance, batch);
+    }
+    expiryIndex.added(versionedValues.batchEnds());
+    return finishRemovals(batch);
+  }
+
+  private WriteResult finishRemovals(Batch batch) {
     engine.apply(batch.put(EngineKeys.COUNTERS, counters.encode()));
     findNextRemoval();
     publish();
@@ -411,17 +369,25 @@ public final class KeyValueMachine implements StateMachine {
     return new WriteResult.Ended(new Outcome.Replaced(counters.version()));
   }
 
-  /** Jumps to a later time if that shortens no life. Records of requests keep their age. */
+  /** Jumps to a later time if that shortens no life. */
   private void catchUp(long millis, Batch batch) {
     if (millis > counters.stampMillis() && !hasExpiryRows()) {
-      requestTables.shift(millis - counters.stampMillis(), batch);
-      counters = counters.at(millis);
+      skip(millis - counters.stampMillis(), batch);
+    }
+  }
+
+  /** Advances the shard's time. Records of requests keep their age. */
+  private void skip(long millis, Batch batch) {
+    if (millis > 0) {
+      requestTables.shift(millis, batch);
+      counters = counters.at(counters.stampMillis() + millis);
     }
   }
 
   private void reloadTables(HashRange own) {
     requestTables.reload(engine, own);
     transactions.reload(engine, own);
+    time.reload(own);
   }
 
   /** The locks come before the stamp (safety rule T7). */
@@ -471,12 +437,13 @@ public final class KeyValueMachine implements StateMachine {
       case ShardCommand.Split(long _, ChildShard child) -> {
         requestTables.split(next.get().range(), child.range(), batch);
         transactions.split(next.get().range(), child.range(), batch);
+        time.split(next.get().range(), child.range(), batch);
         changeIndex.splitAt(child.range().from(), batch);
         shardLineage.split(engine, batch);
       }
       case ShardCommand.Absorb absorb -> {
-        takeOver(shardLineage.machine(absorb.donor()).orElseThrow(), batch);
-        shardLineage.absorb(absorb, engine, batch);
+        long shift = takeOver(shardLineage.machine(absorb.donor()).orElseThrow(), batch);
+        shardLineage.absorb(absorb, shift, engine, batch);
       }
       case ShardCommand.Configure(long _, ShardSettings settings) -> {
         configure(settings, next.get().range(), batch);
@@ -502,6 +469,7 @@ public final class KeyValueMachine implements StateMachine {
   }
 
   private void configure(ShardSettings settings, HashRange own, Batch batch) {
+    time.configure(settings, batch);
     long before = counters.version();
     counters = counters.atLeast(settings.versionsAbove());
     if (settings.keepsMoreThan(settingsOf(state))) {
@@ -530,12 +498,21 @@ public final class KeyValueMachine implements StateMachine {
    * Takes over everything but the values. All replicas read the same from their donors, as a frozen
    * shard's state doesn't change.
    *
-   * <p>Meta compares the times of both shards only if the donor has deadlines. Otherwise this one
-   * keeps its time if it has some, however late they were written (safety rule A9).
+   * <p>From feature level 6 on, this shard keeps its time, and the result is what must be added to
+   * the donor's times (safety rule A26). Loading shards have dates as deadlines, which stay.
+   *
+   * <p>Below that level, meta compares the times of both shards only if the donor has deadlines.
+   * Otherwise this one keeps its time if it has some, however late they were written (safety rule
+   * A9).
    */
-  private void takeOver(KeyValueMachine donor, Batch batch) {
+  private long takeOver(KeyValueMachine donor, Batch batch) {
     Counters before = counters;
-    boolean keepsItsTime = !donor.hasFrozenDeadlines && hasExpiryRows();
+    OptionalLong shift =
+        settingsOf(state).loading()
+            ? OptionalLong.empty()
+            : time.shiftOf(donor.time, before.stampMillis(), donor.counters.stampMillis());
+    time.absorb(donor.time, before, donor.counters, shift.orElse(0), batch);
+    boolean keepsItsTime = shift.isPresent() || !donor.hasFrozenDeadlines && hasExpiryRows();
     counters =
         counters.absorbing(
             keepsItsTime ? donor.counters.at(counters.stampMillis()) : donor.counters);
@@ -551,6 +528,7 @@ public final class KeyValueMachine implements StateMachine {
         counters.stampMillis() - before.stampMillis(),
         counters.stampMillis() - donor.counters.stampMillis(),
         batch);
+    return shift.orElse(0);
   }
 
   private WriteResult apply(Entry entry, Batch batch, boolean wantsOutcome) {
@@ -562,6 +540,7 @@ public final class KeyValueMachine implements StateMachine {
     if (!isServed) {
       return new WriteResult.KeyNotInShard();
     }
+    time.beforeWrite(entry.term(), counters.stampMillis(), batch);
     advanceStamp(entry);
     var commands =
         new CommandProcessor(

@@ -61,8 +61,10 @@ public interface ShardLineage {
    * Applies a batch to the target's engine. From then on the engine also returns the donor's
    * values, read from the donor's engine ({@link EngineKeys#isValueOf} selects them). Everything
    * else that is taken over is in the batch.
+   *
+   * @param shiftMillis for the {@link ShiftedEngine} through which the donor is read
    */
-  void absorb(ShardCommand.Absorb absorb, Engine target, Batch batch);
+  void absorb(ShardCommand.Absorb absorb, long shiftMillis, Engine target, Batch batch);
 
   /**
    * Applies a batch to the parent's engine. The engine still holds the child's keys ({@link

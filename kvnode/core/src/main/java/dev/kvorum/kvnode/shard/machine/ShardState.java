@@ -139,7 +139,7 @@ public record ShardState(
       case ShardCommand.Absorb(long next, long donor, HashRange added, long _) ->
           canAdd(added)
               ? Optional.of(
-                  new ShardState(shard, joined(added), next, settings, frozen, without(donor)))
+                  new ShardState(shard, range.join(added), next, settings, frozen, without(donor)))
               : Optional.empty();
       case ShardCommand.Configure(long next, ShardSettings changed) ->
           Optional.of(new ShardState(shard, range, next, changed, frozen, children));
@@ -152,11 +152,6 @@ public record ShardState(
 
   private boolean canAdd(HashRange neighbour) {
     return frozen.isEmpty() && (neighbour.from() == range.to() || neighbour.to() == range.from());
-  }
-
-  private HashRange joined(HashRange neighbour) {
-    return new HashRange(
-        Math.min(range.from(), neighbour.from()), Math.max(range.to(), neighbour.to()));
   }
 
   private List<ChildOrigin> with(ChildOrigin newest) {

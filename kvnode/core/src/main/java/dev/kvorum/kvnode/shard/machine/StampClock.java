@@ -5,8 +5,9 @@ import java.time.Duration;
 
 /**
  * A leader's stamps for its entries: the only time that the state machine knows (safety rule 24).
- * Stamps never decrease. They advance with the time that the process has run, and approach the wall
- * clock by a tenth of it at most. Otherwise one clock that is a year ahead expires everything.
+ * Stamps never decrease. They advance with the time that the process has run. Where they approach
+ * the date, they do so by a tenth of that time at most. Otherwise one clock that is a year ahead
+ * expires everything.
  *
  * <p>Only the first stamp of a shard is taken from the wall clock directly. A leader that has
  * applied no stamp can't know whether it is the first: the log may hold entries that it has yet to
@@ -20,7 +21,7 @@ public final class StampClock {
   private static final long MICROS_PER_MILLI = 1_000;
 
   /** The time without a leader that is left out at most. */
-  private static final long LEADERLESS_NANOS_MAX = Duration.ofSeconds(10).toNanos();
+  static final Duration LEADERLESS_MAX = Duration.ofSeconds(10);
 
   private static final int CORRECTION_PART = 10;
 
@@ -33,6 +34,7 @@ public final class StampClock {
   private long appliedNanos;
 
   private boolean stopped;
+  private boolean approachesDate = true;
   private long openedAbove;
 
   /** An entry with this stamp was applied, from any leader. */
@@ -74,7 +76,7 @@ public final class StampClock {
    * @param nowNanos as in {@link #observe}
    */
   public void beginTerm(long leaderlessNanos, long nowNanos) {
-    long leftOut = Math.clamp(leaderlessNanos, 0, LEADERLESS_NANOS_MAX);
+    long leftOut = Math.clamp(leaderlessNanos, 0, LEADERLESS_MAX.toNanos());
     goOnFrom(appliedMillis, Math.min(nowNanos, appliedNanos + leftOut));
   }
 
@@ -95,6 +97,11 @@ public final class StampClock {
     return stopped || wasOpened;
   }
 
+  /** A shard that logs the date counts only the time that passes, wherever its own time is. */
+  public void setApproachesDate(boolean approaches) {
+    approachesDate = approaches;
+  }
+
   private void goOnFromApplied() {
     lastStampMicros = appliedMillis * MICROS_PER_MILLI;
     lastNanos = appliedNanos;
@@ -108,14 +115,14 @@ public final class StampClock {
    */
   public long next(long wallMillis, long nowNanos) {
     if (lastStampMicros == 0) {
-      return -wallMillis;
+      return -Math.max(1, wallMillis);
     }
     if (stopped) {
       return lastStampMicros / MICROS_PER_MILLI;
     }
     long elapsed = Math.max(0, (nowNanos - lastNanos) / NANOS_PER_MICRO);
     long behindWall = wallMillis * MICROS_PER_MILLI - (lastStampMicros + elapsed);
-    long correctionMax = elapsed / CORRECTION_PART;
+    long correctionMax = approachesDate ? elapsed / CORRECTION_PART : 0;
     lastStampMicros += elapsed + Math.clamp(behindWall, -correctionMax, correctionMax);
     lastNanos += elapsed * NANOS_PER_MICRO; // the rest of a microsecond counts next time
     return lastStampMicros / MICROS_PER_MILLI;

@@ -9,24 +9,32 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
- * A user's value as the engine keeps it, little-endian: u8 format, u64 version; in formats 2 and 4
- * u64 deadline; in format 4 u64 the time of its row in the expiry index; the rest is the value.
+ * A user's value as the engine keeps it, little-endian: u8 format, u64 version; in formats 2, 4 and
+ * 5 u64 deadline; in formats 4 and 5 u64 the time of its row in the expiry index; in format 5 u64
+ * the stamp at which the deadline was set; the rest is the value.
  *
  * @param deadlineMillis the stamp at which the key expires, or {@link #NEVER}
  * @param indexedMillis the time of its row in the expiry index; before the deadline if its life was
  *     prolonged
+ * @param setMillis the stamp at which the deadline was set, if the shard had an open {@link
+ *     TimeGap} then; otherwise {@link #BEFORE_ALL_GAPS}
  */
-public record StoredValue(long version, long deadlineMillis, long indexedMillis, byte[] value) {
+public record StoredValue(
+    long version, long deadlineMillis, long indexedMillis, long setMillis, byte[] value) {
 
   /** The deadline of a key that doesn't expire. */
   public static final long NEVER = Long.MAX_VALUE;
 
+  static final long BEFORE_ALL_GAPS = Long.MIN_VALUE;
+
   private static final byte PLAIN = 1;
   private static final byte WITH_DEADLINE = 2;
   private static final byte PROLONGED = 4;
+  private static final byte STAMPED = 5;
   private static final int PLAIN_BYTES = 1 + Long.BYTES;
   private static final int DEADLINE_BYTES = PLAIN_BYTES + Long.BYTES;
   private static final int PROLONGED_BYTES = DEADLINE_BYTES + Long.BYTES;
+  private static final int STAMPED_BYTES = PROLONGED_BYTES + Long.BYTES;
 
   private static final VarHandle NUMBERS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -37,7 +45,7 @@ public record StoredValue(long version, long deadlineMillis, long indexedMillis,
   }
 
   public StoredValue(long version, long deadlineMillis, byte[] value) {
-    this(version, deadlineMillis, deadlineMillis, value);
+    this(version, deadlineMillis, deadlineMillis, BEFORE_ALL_GAPS, value);
   }
 
   public byte[] encode() {
@@ -50,8 +58,11 @@ public record StoredValue(long version, long deadlineMillis, long indexedMillis,
     if (format != PLAIN) {
       out.putLong(deadlineMillis);
     }
-    if (format == PROLONGED) {
+    if (format == PROLONGED || format == STAMPED) {
       out.putLong(indexedMillis);
+    }
+    if (format == STAMPED) {
+      out.putLong(setMillis);
     }
     return out.put(value).array();
   }
@@ -59,6 +70,9 @@ public record StoredValue(long version, long deadlineMillis, long indexedMillis,
   private byte format() {
     if (deadlineMillis == NEVER) {
       return PLAIN;
+    }
+    if (setMillis != BEFORE_ALL_GAPS) {
+      return STAMPED;
     }
     return indexedMillis == deadlineMillis ? WITH_DEADLINE : PROLONGED;
   }
@@ -69,6 +83,7 @@ public record StoredValue(long version, long deadlineMillis, long indexedMillis,
         versionOf(bytes),
         deadlineOf(bytes),
         indexedMillisOf(bytes),
+        setMillisOf(bytes),
         Arrays.copyOfRange(bytes, headerBytes(bytes), bytes.length));
   }
 
@@ -97,9 +112,24 @@ public record StoredValue(long version, long deadlineMillis, long indexedMillis,
 
   /** As {@link #decode}, without a copy of the value. */
   static long indexedMillisOf(byte[] bytes) {
-    return headerBytes(bytes) == PROLONGED_BYTES
+    return headerBytes(bytes) >= PROLONGED_BYTES
         ? number(bytes, DEADLINE_BYTES)
         : deadlineOf(bytes);
+  }
+
+  /** As {@link #decode}, without a copy of the value. */
+  static long setMillisOf(byte[] bytes) {
+    return headerBytes(bytes) == STAMPED_BYTES ? number(bytes, PROLONGED_BYTES) : BEFORE_ALL_GAPS;
+  }
+
+  /** Adds to all times of an encoded value, which are the numbers after its version. */
+  static byte[] shifted(byte[] bytes, long millis) {
+    int end = headerBytes(bytes);
+    byte[] shifted = end == PLAIN_BYTES ? bytes : bytes.clone();
+    for (int at = PLAIN_BYTES; at < end; at += Long.BYTES) {
+      NUMBERS.set(shifted, at, number(bytes, at) + millis);
+    }
+    return shifted;
   }
 
   /** Whether a key with this deadline has expired at a stamp. */
@@ -112,6 +142,7 @@ public record StoredValue(long version, long deadlineMillis, long indexedMillis,
       case PLAIN -> PLAIN_BYTES;
       case WITH_DEADLINE -> DEADLINE_BYTES;
       case PROLONGED -> PROLONGED_BYTES;
+      case STAMPED -> STAMPED_BYTES;
       default ->
           throw new IllegalArgumentException("value format " + format + ": from a newer version");
     };

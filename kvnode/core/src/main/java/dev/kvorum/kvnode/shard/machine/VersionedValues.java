@@ -38,6 +38,7 @@ final class VersionedValues {
 
   private long defaultTtlMillis;
   private boolean removesRows;
+  private boolean stampsDeadlines;
 
   /** False only if no key has a deadline. It saves reads, and may differ between replicas. */
   private boolean mayHaveRows = true;
@@ -54,6 +55,11 @@ final class VersionedValues {
 
   void setRemovesRows(boolean removes) {
     removesRows = removes;
+  }
+
+  /** While a {@link TimeGap} is open, a value tells when its deadline was set. */
+  void setStampsDeadlines(boolean stamps) {
+    stampsDeadlines = stamps;
   }
 
   void setMayHaveRows(boolean may) {
@@ -142,7 +148,12 @@ final class VersionedValues {
             changed(new ChangedRow(changes.putOf(change.value(), reserved), nowMillis, key), batch);
         write(
             key,
-            new StoredValue(reserved.orElse(version), deadline, indexed, change.value()),
+            new StoredValue(
+                reserved.orElse(version),
+                deadline,
+                indexed,
+                setMillis(change, stored, nowMillis),
+                change.value()),
             batch);
         yield version;
       }
@@ -154,15 +165,30 @@ final class VersionedValues {
       }
       case TOUCH -> {
         setDeadline(
-            key, stored.orElseThrow(), change.deadline(stored, nowMillis), nowMillis, batch);
+            key,
+            stored.orElseThrow(),
+            change.deadline(stored, nowMillis),
+            setMillis(change, stored, nowMillis),
+            nowMillis,
+            batch);
         yield 0;
       }
       case READ, KEEP -> 0;
     };
   }
 
+  private long setMillis(LockedKey change, Optional<byte[]> stored, long nowMillis) {
+    if (!stampsDeadlines) {
+      return StoredValue.BEFORE_ALL_GAPS;
+    }
+    return change.ttlMillis().isPresent()
+        ? nowMillis
+        : StoredValue.setMillisOf(stored.orElseThrow());
+  }
+
   /** Value and version stay. The row in the history has a version of its own (safety rule H2). */
-  private void setDeadline(byte[] key, byte[] live, long deadline, long nowMillis, Batch batch) {
+  void setDeadline(
+      byte[] key, byte[] live, long deadline, long setMillis, long nowMillis, Batch batch) {
     long indexed = index(key, deadline, Optional.of(live), nowMillis, batch);
     boolean staysPermanent =
         deadline == StoredValue.NEVER && StoredValue.deadlineOf(live) == deadline;
@@ -170,7 +196,10 @@ final class VersionedValues {
       changed(new ChangedRow(new ChangedRow.Renewal(deadline), nowMillis, key), batch);
     }
     StoredValue before = StoredValue.decode(live);
-    write(key, new StoredValue(before.version(), deadline, indexed, before.value()), batch);
+    write(
+        key,
+        new StoredValue(before.version(), deadline, indexed, setMillis, before.value()),
+        batch);
   }
 
   /** Deletes a key and returns the version of the deletion. */

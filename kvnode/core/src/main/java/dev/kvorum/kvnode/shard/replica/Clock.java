@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.shard.machine.AgreedDate;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /** Time as a node sees it; the simulation has its own. */
@@ -8,8 +10,26 @@ public interface Clock {
   /** Monotonic. */
   long nanos();
 
-  /** Milliseconds since the epoch; may jump. */
+  /**
+   * Milliseconds since the epoch; may jump. In a node, this is the date of a majority of the nodes
+   * as far as that is known.
+   */
   long wallMillis();
+
+  /** The date of this machine, whatever the other nodes have. Only for messages and metrics. */
+  default long ownWallMillis() {
+    return wallMillis();
+  }
+
+  /** The date, if a majority of the nodes has just confirmed it. */
+  default Optional<AgreedDate> agreedDate() {
+    return Optional.empty();
+  }
+
+  /** Whether {@link #wallMillis} may be the date of a minority, as no agreed one was known yet. */
+  default boolean isDateGuessed() {
+    return true;
+  }
 
   /** As {@link LockSupport#parkNanos(Object, long)}, by this clock. */
   default void parkNanos(Object blocker, long nanos) {

@@ -152,6 +152,16 @@ public final class PendingReads {
     return age >= 0 && age < inFlight.size();
   }
 
+  /** Whether {@link #applied} would grant a read or a probe. */
+  boolean canGrant(long appliedIndex) {
+    for (Proven next : proven) {
+      if (next.index() <= appliedIndex) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Grants the reads whose read index is applied. */
   void applied(long index) {
     for (Iterator<Proven> each = proven.iterator(); each.hasNext(); ) {

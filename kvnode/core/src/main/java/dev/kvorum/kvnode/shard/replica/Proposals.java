@@ -8,6 +8,8 @@ import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
+import dev.kvorum.kvnode.shard.machine.ShardCommand;
+import dev.kvorum.kvnode.shard.machine.ShardCommandCodec;
 import dev.kvorum.kvnode.shard.machine.StampClock;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -34,6 +36,7 @@ final class Proposals implements StateMachine.Applied {
   private final StampClock stampClock = new StampClock();
   private final EntryMemory.Part entries;
   private final Optional<ExpirySchedule> expirySchedule;
+  private final Optional<DateSchedule> dateSchedule;
   private final WriteAdmission admission;
   private final TracedWrites traced;
   private boolean logIsFull;
@@ -65,6 +68,7 @@ final class Proposals implements StateMachine.Applied {
         machine
             .keyValues()
             .map(keys -> new ExpirySchedule(keys, context.map(), context.clock().nanos()));
+    dateSchedule = machine.keyValues().map(keys -> new DateSchedule(keys, core, context));
     observeStamp();
   }
 
@@ -187,12 +191,57 @@ final class Proposals implements StateMachine.Applied {
 
   private LogPosition propose(PendingWrite write) {
     openShard();
-    if (write.isOfShard()) {
-      return core.proposeForShard(write.command());
-    }
     holdTimeForEarlierTerms();
-    machine.stamp(write.command(), stamp());
+    long stamp = stamp();
+    if (write.isOfShard()) {
+      return proposeForShard(write.command(), stamp);
+    }
+    if (dateSchedule.isPresent() && dateSchedule.get().isOutdated(stamp)) {
+      logDate(dateSchedule.get(), stamp);
+    }
+    machine.stamp(write.command(), stamp);
     return core.propose(write.command());
+  }
+
+  /**
+   * A shard command has no stamp. The date before it gives a split or a merge the shard's time, and
+   * the date after it counts the time in which a shard was frozen before any write is applied.
+   */
+  private LogPosition proposeForShard(byte[] command, long stamp) {
+    Optional<DateSchedule> dates =
+        dateSchedule
+            .filter(DateSchedule::isAllowed)
+            .filter(_ -> !(ShardCommandCodec.decode(command) instanceof ShardCommand.Compare));
+    dates.ifPresent(schedule -> logDate(schedule, stamp));
+    LogPosition position = core.proposeForShard(command);
+    dates.ifPresent(schedule -> logDate(schedule, stamp));
+    return position;
+  }
+
+  private void logDate(DateSchedule schedule, long stamp) {
+    byte[] command = schedule.command();
+    machine.stamp(command, stamp);
+    schedule.proposed(core.propose(command));
+  }
+
+  /** Proposes the date, if this replica leads and its shard needs that without a write. */
+  void logDateIfDue() {
+    if (dateSchedule.isPresent()
+        && core.acceptsProposals()
+        && core.leadsWithEarlierCommandsApplied()
+        && dateSchedule.get().isDue(this::stamp)) {
+      logDate(dateSchedule.get(), stamp());
+    }
+  }
+
+  /** See {@link DateSchedule#mayHaveOverdueKeys}. */
+  boolean mayHaveOverdueKeys() {
+    return dateSchedule.isPresent() && dateSchedule.get().mayHaveOverdueKeys();
+  }
+
+  /** See {@link DateSchedule#delaysReads}. */
+  boolean delaysReads() {
+    return dateSchedule.isPresent() && dateSchedule.get().delaysReads();
   }
 
   /**
@@ -244,6 +293,7 @@ final class Proposals implements StateMachine.Applied {
 
   /** The stamp that an entry would get now; negative while the shard has none. */
   long stamp() {
+    stampClock.setApproachesDate(dateSchedule.map(DateSchedule::approachesDate).orElse(true));
     return stampClock.next(context.clock().wallMillis(), runningNanos());
   }
 

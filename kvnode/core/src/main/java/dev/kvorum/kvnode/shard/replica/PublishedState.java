@@ -65,9 +65,10 @@ final class PublishedState {
   }
 
   /** Publishes the guarantees that reading threads may rely on from now on. */
-  void readGuarantees(RaftCore core) {
+  void readGuarantees(RaftCore core, Proposals proposals) {
     leaseTerm = core.leaseTerm();
-    isOnlyMemberWithAllApplied = core.isOnlyMemberWithAllApplied();
+    isOnlyMemberWithAllApplied =
+        core.isOnlyMemberWithAllApplied() && !proposals.mayHaveOverdueKeys();
   }
 
   void withdrawReadGuarantees() {

@@ -169,6 +169,7 @@ final class ReplicaDriver {
     reads.ask(core, now);
     proposals.openShard();
     if (!hold.isActive() && !admission.isExhausted()) {
+      proposals.logDateIfDue();
       proposals.expireKeys(now);
     }
     carryOut(now);
@@ -199,7 +200,7 @@ final class ReplicaDriver {
     published.appliedStamp(machine.stampMillis(), context.clock().nanos());
     forwarded().reached(applier.appliedTerm());
     core.applied(last);
-    reads.applied(core.applied());
+    grantReads();
     hold.takeViewIfApplied();
     publishPending();
     if (applier.canApply() || lockQueue.isDue()) { // otherwise a tick checks again
@@ -337,7 +338,7 @@ final class ReplicaDriver {
   private void carryOut(long now) {
     // Before the message that lets another replica campaign at once or become a member, and before
     // reads are granted.
-    published.readGuarantees(core);
+    published.readGuarantees(core, proposals);
     for (Effects effects = core.effects(); !effects.isEmpty(); effects = core.effects()) {
       effects.sendNow().forEach(this::send);
       effects.persist().ifPresent(this::persist);
@@ -351,7 +352,14 @@ final class ReplicaDriver {
           .chunks()
           .forEach(chunk -> install.receive(chunk, core, missingState.takesSnapshots()));
     }
-    reads.applied(core.applied());
+    grantReads();
+  }
+
+  private void grantReads() {
+    long applied = core.applied();
+    if (reads.canGrant(applied) && !proposals.delaysReads()) {
+      reads.applied(applied);
+    }
   }
 
   private void send(Message message) {

@@ -101,7 +101,7 @@ public final class WriteHold {
   }
 
   void begin(long cut, Purpose purpose, Consumer<HoldResult> answer, long now) {
-    if (!core.acceptsProposals()) {
+    if (!core.acceptsProposals() || proposals.delaysReads()) {
       answer.accept(new HoldResult.Refused("its leader has just changed"));
     } else if (hold != null || purpose == Purpose.SNAPSHOT && refusesSnapshots(now)) {
       answer.accept(new HoldResult.Busy());
@@ -123,7 +123,11 @@ public final class WriteHold {
       answer(
           ShardView.of(machine)
               .<HoldResult>map(
-                  view -> new HoldResult.Held(view, current.term(), current.stampMillis()))
+                  view ->
+                      new HoldResult.Held(
+                          view,
+                          current.term(),
+                          Math.max(current.stampMillis(), machine.stampMillis())))
               .orElseGet(() -> new HoldResult.Refused("its replica has no state yet")));
     }
   }

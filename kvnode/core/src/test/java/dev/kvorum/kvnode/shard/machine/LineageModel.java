@@ -81,8 +81,8 @@ public final class LineageModel implements ShardLineage {
   public void endClaim(Engine target) {}
 
   @Override
-  public void absorb(ShardCommand.Absorb absorb, Engine target, Batch batch) {
-    copy(engines.get(absorb.donor()), absorb.range(), batch);
+  public void absorb(ShardCommand.Absorb absorb, long shiftMillis, Engine target, Batch batch) {
+    copy(ShiftedEngine.of(engines.get(absorb.donor()), shiftMillis), absorb.range(), batch);
     target.apply(batch);
   }
 
@@ -146,7 +146,7 @@ public final class LineageModel implements ShardLineage {
 
   private static void copy(Engine from, HashRange range, Batch batch) {
     try (View view = from.view();
-        Cursor pairs = view.scan(EngineKeys.ALL_DATA, Direction.FORWARD)) {
+        Cursor pairs = view.scan(KeyRange.ALL, Direction.FORWARD)) {
       pairs.forEachRemaining(
           pair -> {
             if (EngineKeys.isValueOf(range, pair.key())) {

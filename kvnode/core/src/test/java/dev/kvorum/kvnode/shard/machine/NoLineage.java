@@ -38,7 +38,7 @@ public class NoLineage implements ShardLineage {
   public void endClaim(Engine target) {}
 
   @Override
-  public void absorb(ShardCommand.Absorb absorb, Engine target, Batch batch) {
+  public void absorb(ShardCommand.Absorb absorb, long shiftMillis, Engine target, Batch batch) {
     throw new IllegalStateException("no shard is absorbed here");
   }
 

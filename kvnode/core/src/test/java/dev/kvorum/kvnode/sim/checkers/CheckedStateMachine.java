@@ -119,7 +119,9 @@ public record CheckedStateMachine(
     if (machine instanceof KeyValueMachine && CommandCodec.isCleanUp(command)) {
       return FeatureLevel.BUDGETS;
     }
-    return CommandCodec.isExpire(command) ? FeatureLevel.TTL : machine.featureLevel(command);
+    return CommandCodec.isExpire(command) && !CommandCodec.isTime(command)
+        ? FeatureLevel.TTL
+        : machine.featureLevel(command);
   }
 
   private static int levelOf(ShardCommand command) {

@@ -69,7 +69,7 @@ public enum Mutant {
   READS_BEFORE_APPLIED(
       Mutation.skips(
           "shard.replica.ReplicaDriver",
-          "carryOut",
+          "grantReads",
           "raft.RaftCore.applied",
           code -> code.loadConstant(Long.MAX_VALUE))),
 
@@ -252,7 +252,7 @@ public enum Mutant {
    * (safety rule 21).
    */
   ABSORBS_BEFORE_THE_FREEZE(
-      Scenario.Kind.RESHAPED, Mutation.returns("shard.machine.KeyValueMachine", "hasFrozen", true)),
+      Scenario.Kind.RESHAPED, Mutation.returns("shard.machine.ReadyEntries", "hasFrozen", true)),
 
   /** A donor is removed before all replicas of the receiver have its data (safety rule 21). */
   RETIRES_A_DONOR_TOO_EARLY(

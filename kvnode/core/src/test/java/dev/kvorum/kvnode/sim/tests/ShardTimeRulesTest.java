@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.OperationPhase;
@@ -17,6 +18,7 @@ import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.clients.SimClient;
+import dev.kvorum.kvnode.sim.world.SimClock;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.List;
 import java.util.Optional;
@@ -25,13 +27,20 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys with a TTL through merges and restarts of idle shards. */
+@ParameterizedClass
+@ValueSource(ints = {FeatureLevel.LOGGED_DATES - 1, FeatureLevel.NEWEST})
 class ShardTimeRulesTest {
   private static final long TTL_MILLIS = 60_000;
   private static final long HOUR_MILLIS = 3_600_000;
+
+  @Parameter int level;
 
   private DirectedCluster cluster;
   private long receiver;
@@ -44,7 +53,7 @@ class ShardTimeRulesTest {
             new Scenario.Shape(3, 2, 3, EngineKind.MEMORY),
             DirectedCluster.ROOMY,
             DirectedCluster.wal(SyncPolicy.ALWAYS));
-    cluster.raiseLevel();
+    cluster.raiseLevelTo(level);
     receiver = cluster.shards().getFirst().id();
     donor = cluster.shards().getLast().id();
   }
@@ -74,7 +83,7 @@ class ShardTimeRulesTest {
     untilMerge(OperationPhase.FREEZING);
     cluster.offer(leader, donor, command(donor, OptionalLong.of(TTL_MILLIS)));
     cluster.pass(5_000);
-    assertEquals(2, cluster.shards().size());
+    assertEquals(shiftsDeadlines() ? 1 : 2, cluster.shards().size());
     assertRemaining(keyOf(donor), TTL_MILLIS / 2, TTL_MILLIS);
   }
 
@@ -85,7 +94,7 @@ class ShardTimeRulesTest {
     byte[] key = put(donor, OptionalLong.of(TTL_MILLIS));
     cluster.reshard(1);
     untilMerge(OperationPhase.ABSORBING);
-    assertTrue(loggedMillis(donor) - loggedMillis(receiver) <= 200);
+    assertTrue(shiftsDeadlines() || loggedMillis(donor) - loggedMillis(receiver) <= 200);
     untilMerged();
     assertRemaining(key, TTL_MILLIS / 2, TTL_MILLIS);
   }
@@ -153,7 +162,7 @@ class ShardTimeRulesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"8000, 0", "42000, 35000"})
+  @CsvSource({"8000, 0", "42000, 32000"})
   void ruleA9_aKeyAgesOnlyAfterTenSecondsWithoutALeader(int outageMillis, long agedMillis) {
     byte[] key = put(receiver, OptionalLong.of(TTL_MILLIS));
     cluster.pass(100);
@@ -162,7 +171,7 @@ class ShardTimeRulesTest {
     cluster.nodes().forEach(cluster::rejoin);
     cluster.untilConverged();
     cluster.write(new Command.Delete(key, new Condition.Absent(), Optional.empty()));
-    assertRemaining(key, TTL_MILLIS - agedMillis - 3_000, TTL_MILLIS - agedMillis);
+    assertRemaining(key, TTL_MILLIS - agedMillis * 11 / 10 - 3_000, TTL_MILLIS - agedMillis);
   }
 
   /**
@@ -186,15 +195,22 @@ class ShardTimeRulesTest {
     return heir;
   }
 
+  private boolean shiftsDeadlines() {
+    return level >= FeatureLevel.LOGGED_DATES;
+  }
+
   private Command deletionOfNothing() {
     return new Command.Delete(keyOf(donor), new Condition.VersionIs(1), Optional.empty());
   }
 
-  /** The first write of a shard gives it the date of its leader. */
+  /** The first write of a shard gives it the date of the nodes. */
   private void putAnHourAhead(long shard) {
     cluster.nodes().forEach(node -> node.clock().jump(HOUR_MILLIS));
+    cluster.pass(1_000);
     put(shard, OptionalLong.empty());
     cluster.nodes().forEach(node -> node.clock().set());
+    assertTrue(loggedMillis(shard) > SimClock.DATE_MILLIS + HOUR_MILLIS);
+    cluster.pass(5_000);
   }
 
   private byte[] put(long shard, OptionalLong ttlMillis) {

@@ -11,7 +11,6 @@ import dev.kvorum.kvnode.log.Dependency;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.meta.NodeHealth;
-import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -48,15 +47,7 @@ final class SplittingCluster implements AutoCloseable {
   SplittingCluster(int nodes, EngineKind engine, int level) {
     var shape = new Scenario.Shape(nodes, 1, nodes, engine);
     cluster = DirectedCluster.of(shape, LIMITS, DirectedCluster.WAL);
-    if (level < FeatureLevel.NEWEST) {
-      cluster.nodes().forEach(node -> node.install(level));
-      restartAll();
-      cluster.registerFirstStarts();
-      cluster.propose(new RaiseLevel(level, cluster.nodes().stream().map(SimNode::id).toList()));
-    } else {
-      cluster.raiseLevel();
-    }
-    assertEquals(level, cluster.map().level());
+    cluster.raiseLevelTo(level);
     KEYS.forEach(
         key -> assertInstanceOf(Outcome.Created.class, cluster.write(put(key, "value of " + key))));
     parent = cluster.shard();

@@ -1,0 +1,197 @@
+package dev.kvorum.kvnode.shard.machine;
+
+import dev.kvorum.kvnode.engine.Batch;
+import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.ShardSettings;
+import dev.kvorum.kvnode.raft.Entry;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/**
+ * Keeps a shard's {@link TimeState}: finds the gaps between its leaders, and counts them (safety
+ * rule A25). A shard has this state from the first {@link TimeCommand} in its log on.
+ */
+final class ShardTime {
+
+  /** A shorter gap is not worth rewriting all deadlines. */
+  private static final long REWRITE_MILLIS_MIN = 1_000;
+
+  private final Engine engine;
+  private final ExpiryIndex expiryIndex;
+  private final VersionedValues values;
+  private HashRange own = HashRange.ALL;
+  private boolean isStored;
+  private volatile TimeState state = TimeState.NONE;
+
+  ShardTime(Engine engine, ExpiryIndex expiryIndex, VersionedValues values) {
+    this.engine = engine;
+    this.expiryIndex = expiryIndex;
+    this.values = values;
+  }
+
+  /** Any thread. */
+  TimeState state() {
+    return state;
+  }
+
+  void reload(HashRange range) {
+    own = range;
+    Optional<TimeState> stored = engine.get(EngineKeys.time(own.from())).map(TimeState::decode);
+    isStored = stored.isPresent();
+    set(stored.orElse(TimeState.NONE));
+  }
+
+  /**
+   * Applies a command, which is a batch of its own. Returns how far the shard's time has to advance
+   * beyond the command's stamp.
+   *
+   * @param lastMillis the shard's time before the command; 0 if it was never written
+   */
+  long apply(Entry entry, ShardState shard, long lastMillis, Batch batch) {
+    if (shard.frozen().isPresent()) {
+      return 0;
+    }
+    long nowMillis = StampClock.after(lastMillis, CommandCodec.stampOf(entry.data()));
+    long advance = 0;
+    switch (TimeCommand.decode(entry.data())) {
+      case TimeCommand.LogDate _ when !shard.isServing() -> {}
+      case TimeCommand.LogDate(Optional<AgreedDate> date, int rowsMax) -> {
+        if (lastMillis == 0) {
+          set(TimeState.NONE);
+        }
+        if (date.isPresent()) {
+          advance = measure(date.get(), entry.term(), lastMillis, nowMillis);
+        } else {
+          set(state.interruptedAt(lastMillis, own));
+        }
+        countSome(nowMillis + advance, rowsMax, batch);
+      }
+      case TimeCommand.Decision.COUNT ->
+          set(state.withGaps(state.gaps().stream().map(ShardTime::consented)));
+      case TimeCommand.Decision.DISMISS -> set(state.without(TimeGap.Phase.UNDECIDED));
+    }
+    store(state, batch);
+    return advance;
+  }
+
+  private static TimeGap consented(TimeGap gap) {
+    return gap.phase() == TimeGap.Phase.UNDECIDED ? gap.countingFrom(gap.nextRow()) : gap;
+  }
+
+  /**
+   * Within a term, the leader's own clock has measured all time, so there is no new gap. No
+   * deadline has been set since a new gap, so the shard's time can simply advance by it.
+   */
+  private long measure(AgreedDate date, long term, long lastMillis, long nowMillis) {
+    Optional<TimeGap> newest =
+        state
+            .gapAfter(lastMillis, own)
+            .filter(_ -> !state.isDatedIn(term))
+            .map(gap -> gap.measured(date, nowMillis));
+    long advance =
+        newest
+            .filter(gap -> gap.phase() == TimeGap.Phase.COUNTING && gap.millis() > 0)
+            .map(TimeGap::millis)
+            .orElse(0L);
+    Stream<TimeGap> open =
+        Stream.concat(
+                state.gaps().stream().map(gap -> gap.measured(date, nowMillis + advance)),
+                newest.filter(gap -> gap.phase() == TimeGap.Phase.UNDECIDED).stream())
+            .filter(gap -> gap.millis() >= REWRITE_MILLIS_MIN && expiryIndex.hasRows(own));
+    set(state.withGaps(open).withDate(term, date.millis() - (nowMillis + advance)));
+    return advance;
+  }
+
+  private void countSome(long nowMillis, int rowsMax, Batch batch) {
+    Optional<TimeGap> next = state.nextToCount();
+    if (next.isPresent()) {
+      TimeGap counted = next.get();
+      Optional<TimeGap> rest =
+          expiryIndex.shorten(counted, own, nowMillis, rowsMax, batch).map(counted::countingFrom);
+      set(
+          state.withGaps(
+              state.gaps().stream()
+                  .flatMap(gap -> gap.equals(counted) ? rest.stream() : Stream.of(gap))));
+    }
+  }
+
+  /**
+   * Opens a gap before the first write of a leader that has logged no date. Otherwise the gap would
+   * later be counted against the keys that this leader has written, too.
+   */
+  void beforeWrite(long term, long lastMillis, Batch batch) {
+    if (state.date().isPresent() && !state.isDatedIn(term)) {
+      store(state.withoutDate().withGaps(gapsUpTo(lastMillis)), batch);
+    }
+  }
+
+  /** The time in which a keyspace is dropped or being restored is no gap. */
+  void configure(ShardSettings settings, Batch batch) {
+    if (isStored && !settings.isOpen()) {
+      store(state.withoutDate().without(TimeGap.Phase.UNMEASURED), batch);
+    }
+  }
+
+  /** Leaves a row for the child, which the parent never changes again. */
+  void split(HashRange kept, HashRange child, Batch batch) {
+    own = kept;
+    if (isStored) {
+      TimeState inherited =
+          state.date().map(date -> state.withDate(0, date.aheadMillis())).orElse(state);
+      batch.put(EngineKeys.time(child.from()), inherited.within(child).encode());
+      store(state.within(kept), batch);
+    }
+  }
+
+  /**
+   * What a merge adds to the times of a frozen donor, so that they are in this shard's time. Empty
+   * below feature level 6, and if one of the shards has no time yet.
+   */
+  OptionalLong shiftOf(ShardTime donor, long ownMillis, long donorMillis) {
+    if (!isStored || ownMillis == 0 || donorMillis == 0) {
+      return OptionalLong.empty();
+    }
+    // The expiry index can't hold a time before 1970, where a shard with a wrong date may be.
+    long lowest = 1 - donor.expiryIndex.earliestMillis(donor.own);
+    return OptionalLong.of(Math.max(ownMillis - donorMillis, lowest));
+  }
+
+  /**
+   * Takes over the gaps of a frozen donor. Each of the two shards also gets a gap of its own, which
+   * the next logged date measures: the donor's time has stood still since its freeze.
+   */
+  void absorb(ShardTime donor, Counters ofOwn, Counters ofDonor, long shiftMillis, Batch batch) {
+    HashRange before = own;
+    Stream<TimeGap> gaps =
+        Stream.concat(
+            gapsUpTo(ofOwn.stampMillis()),
+            donor.gapsUpTo(ofDonor.stampMillis()).map(gap -> gap.shifted(shiftMillis)));
+    own = own.join(donor.own);
+    if (isStored) {
+      long shiftedVersion =
+          shiftMillis != 0 && donor.expiryIndex.hasRows(donor.own)
+              ? ofOwn.absorbing(ofDonor).version()
+              : Math.max(state.shiftedVersion(), donor.state.shiftedVersion());
+      batch.delete(EngineKeys.time(before.from()));
+      store(new TimeState(Optional.empty(), gaps.toList(), shiftedVersion), batch);
+    }
+  }
+
+  /** A shard that was never written has no time, and so no gap. */
+  private Stream<TimeGap> gapsUpTo(long lastMillis) {
+    return lastMillis == 0 ? Stream.empty() : state.interruptedAt(lastMillis, own).gaps().stream();
+  }
+
+  private void store(TimeState next, Batch batch) {
+    set(next);
+    isStored = true;
+    batch.put(EngineKeys.time(own.from()), next.encode());
+  }
+
+  private void set(TimeState next) {
+    state = next;
+    values.setStampsDeadlines(!next.gaps().isEmpty());
+  }
+}

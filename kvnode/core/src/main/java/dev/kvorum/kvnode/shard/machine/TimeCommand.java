@@ -1,0 +1,60 @@
+package dev.kvorum.kvnode.shard.machine;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/**
+ * A command that changes a shard's {@link TimeState}. As bytes it is a {@link CommandCodec#expire}
+ * with an operation of its own, followed by u8 kind and the fields of that kind.
+ */
+public sealed interface TimeCommand {
+
+  /**
+   * Logs the date, and takes a step in counting a gap.
+   *
+   * @param date empty if no majority has confirmed one to the leader
+   * @param rowsMax of the expiry index, for that step
+   */
+  record LogDate(Optional<AgreedDate> date, int rowsMax) implements TimeCommand {}
+
+  /** What an administrator has decided for the gaps that are longer than the limit. */
+  enum Decision implements TimeCommand {
+    COUNT,
+    DISMISS
+  }
+
+  default byte[] encode() {
+    WireBuffer out = new WireBuffer().raw(CommandCodec.timeHeader());
+    switch (this) {
+      case LogDate(Optional<AgreedDate> date, int rowsMax) -> {
+        out.u8(date.isPresent() ? 1 : 2);
+        date.ifPresent(agreed -> agreed.encode(out));
+        out.u32(rowsMax);
+      }
+      case Decision.COUNT -> out.u8(3);
+      case Decision.DISMISS -> out.u8(4);
+    }
+    return out.done();
+  }
+
+  /** Throws {@link IllegalArgumentException} for bytes that are no such command. */
+  static TimeCommand decode(byte[] encoded) {
+    return WireBuffer.read(
+        encoded,
+        "a command",
+        CommandCodec.VERSION,
+        in -> read(in.position(CommandCodec.EXPIRE_BYTES)));
+  }
+
+  private static TimeCommand read(ByteBuffer in) {
+    byte kind = in.get();
+    return switch (kind) {
+      case 1 -> new LogDate(Optional.of(AgreedDate.decode(in)), in.getInt());
+      case 2 -> new LogDate(Optional.empty(), in.getInt());
+      case 3 -> Decision.COUNT;
+      case 4 -> Decision.DISMISS;
+      default ->
+          throw new IllegalArgumentException("time command " + kind + ": from a newer version");
+    };
+  }
+}

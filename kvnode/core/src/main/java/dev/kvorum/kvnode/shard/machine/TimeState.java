@@ -1,0 +1,115 @@
+package dev.kvorum.kvnode.shard.machine;
+
+import dev.kvorum.kvnode.meta.HashRange;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * How a shard's time relates to the date. Part of the replicated state from feature level 6 on.
+ *
+ * <p>Invariant: unmeasured gaps don't overlap, and there is none beside a logged date. Otherwise
+ * the same time would be counted twice.
+ *
+ * @param date empty if the shard has gone on without an agreed date since it logged the last one
+ * @param gaps that are not counted yet; of two with the same hashes, the older comes first
+ * @param shiftedVersion of the latest merge that has shifted deadlines, or 0
+ */
+public record TimeState(Optional<LoggedDate> date, List<TimeGap> gaps, long shiftedVersion) {
+
+  static final TimeState NONE = new TimeState(Optional.empty(), List.of(), 0);
+
+  /** Further gaps are never counted, so their keys live longer. */
+  private static final int GAPS_MAX = 1_024;
+
+  private static final byte FORMAT = 1;
+
+  /**
+   * @param term of the leader that has logged it; 0 in the child of a split
+   * @param aheadMillis how far the date was ahead of the shard's time
+   */
+  public record LoggedDate(long term, long aheadMillis) {}
+
+  public TimeState {
+    gaps = List.copyOf(gaps.subList(0, Math.min(gaps.size(), GAPS_MAX)));
+  }
+
+  public boolean isDatedIn(long term) {
+    return date.isPresent() && date.get().term() == term;
+  }
+
+  /**
+   * The gap whose deadlines are shortened next. A gap waits for older ones with the same hashes,
+   * because a shortened deadline no longer shows that it is from before those.
+   */
+  public Optional<TimeGap> nextToCount() {
+    for (int i = 0; i < gaps.size(); i++) {
+      TimeGap gap = gaps.get(i);
+      if (gap.phase() == TimeGap.Phase.COUNTING
+          && gaps.subList(0, i).stream().allMatch(older -> older.within(gap.hashes()).isEmpty())) {
+        return Optional.of(gap);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Whether a deadline would have passed at a date, if the time that is not measured counted. */
+  public boolean mayHavePassed(long deadlineMillis, long dateMillis) {
+    return interruptedAt(0, HashRange.ALL).gaps.stream()
+        .filter(gap -> gap.phase() == TimeGap.Phase.UNMEASURED)
+        .anyMatch(gap -> StoredValue.isExpired(deadlineMillis, gap.stampAt(dateMillis)));
+  }
+
+  /** The gap that may follow the shard's last stamp. */
+  Optional<TimeGap> gapAfter(long stampMillis, HashRange own) {
+    return date.map(last -> TimeGap.unmeasured(own, stampMillis, stampMillis + last.aheadMillis()));
+  }
+
+  /** The shard goes on from a stamp, and doesn't know how much time has passed since. */
+  TimeState interruptedAt(long stampMillis, HashRange own) {
+    return withoutDate()
+        .withGaps(Stream.concat(gaps.stream(), gapAfter(stampMillis, own).stream()));
+  }
+
+  TimeState withDate(long term, long aheadMillis) {
+    return new TimeState(Optional.of(new LoggedDate(term, aheadMillis)), gaps, shiftedVersion);
+  }
+
+  TimeState withoutDate() {
+    return new TimeState(Optional.empty(), gaps, shiftedVersion);
+  }
+
+  TimeState withGaps(Stream<TimeGap> others) {
+    return new TimeState(date, others.toList(), shiftedVersion);
+  }
+
+  TimeState without(TimeGap.Phase phase) {
+    return withGaps(gaps.stream().filter(gap -> gap.phase() != phase));
+  }
+
+  TimeState within(HashRange range) {
+    return withGaps(gaps.stream().flatMap(gap -> gap.within(range).stream()));
+  }
+
+  byte[] encode() {
+    WireBuffer out = new WireBuffer().u8(FORMAT).u8(date.isPresent() ? 1 : 0);
+    date.ifPresent(logged -> out.u64(logged.term()).u64(logged.aheadMillis()));
+    out.u32(gaps.size());
+    gaps.forEach(gap -> gap.encode(out));
+    return out.u64(shiftedVersion).done();
+  }
+
+  static TimeState decode(byte[] bytes) {
+    return WireBuffer.read(
+        bytes,
+        "a shard's time",
+        FORMAT,
+        in ->
+            new TimeState(
+                WireBuffer.flag(in)
+                    ? Optional.of(new LoggedDate(in.getLong(), in.getLong()))
+                    : Optional.empty(),
+                WireBuffer.list(in, TimeGap::decode),
+                in.getLong()));
+  }
+}

@@ -10,24 +10,34 @@ import dev.kvorum.kvnode.powerloss.Preload;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Three real nodes, named node0 to node2, which {@code sickness.c} can make sick. */
+/**
+ * Three real nodes, named node0 to node2, which {@code sickness.c} can make sick, and whose dates
+ * {@code date.c} can shift.
+ */
 final class SickCluster implements AutoCloseable {
+  private static final int NODES = 3;
+
   final ProcessCluster nodes;
   private final Path folder;
   private volatile List<String> flags = List.of();
 
   SickCluster(Path folder) throws IOException, InterruptedException {
     this.folder = folder;
-    Path library = Preload.library("sickness");
-    nodes = ProcessCluster.of(arguments -> program(arguments, library), folder, 3);
+    String libraries = Preload.library("sickness") + ":" + Preload.library("date");
+    shiftAllDates(Duration.ZERO);
+    nodes = ProcessCluster.of(arguments -> program(arguments, libraries), folder, NODES);
     nodes.startAll();
     nodes.awaitReady();
     nodes.awaitNewestLevel();
@@ -36,6 +46,22 @@ final class SickCluster implements AutoCloseable {
   /** For the nodes that start from now on. */
   void setFlags(String... more) {
     flags = List.of(more);
+  }
+
+  /** Sets how far a node's date is ahead of the real one. The date of a running node jumps. */
+  void shiftDate(int node, Duration shift) throws IOException {
+    ByteBuffer seconds = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
+    // The node has mapped this file, so it must not be truncated.
+    Files.write(
+        folder.resolve("node" + node + ".date"),
+        seconds.putLong(shift.toSeconds()).array(),
+        StandardOpenOption.CREATE);
+  }
+
+  void shiftAllDates(Duration shift) throws IOException {
+    for (int node = 0; node < NODES; node++) {
+      shiftDate(node, shift);
+    }
   }
 
   /** Returns the cure. */
@@ -124,12 +150,14 @@ final class SickCluster implements AutoCloseable {
     nodes.close();
   }
 
-  private ProcessBuilder program(List<String> arguments, Path library) {
+  private ProcessBuilder program(List<String> arguments, String libraries) {
     List<String> all = new ArrayList<>(arguments);
-    all.add("--name=" + Path.of(arguments.get(1)).getFileName());
+    Path name = Path.of(arguments.get(1)).getFileName();
+    all.add("--name=" + name);
     all.addAll(flags);
     ProcessBuilder builder = PackagedNode.command(all);
-    builder.environment().put("LD_PRELOAD", library.toString());
+    builder.environment().put("LD_PRELOAD", libraries);
+    builder.environment().put("DATE_SHIFT_FILE", folder.resolve(name + ".date").toString());
     builder.environment().put("SICKNESS_DIR", folder.toString());
     return builder;
   }

@@ -3,10 +3,12 @@ package dev.kvorum.kvnode.engine.rocksdb;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.disk.ReplicaName;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -17,6 +19,7 @@ import org.rocksdb.WriteOptions;
  * table. Only opening the database again ends it. Thread-safe.
  */
 final class BackgroundFailure {
+  private static final System.Logger LOG = System.getLogger(BackgroundFailure.class.getName());
   private static final Pattern TABLE = Pattern.compile("/\\d+\\.sst");
 
   private final RocksDB db;
@@ -40,7 +43,7 @@ final class BackgroundFailure {
   /** Asks by an empty write: replicas that wait for room would never write, and never learn it. */
   void check() {
     try {
-      if (failure == null && db.getLongProperty("rocksdb.background-errors") > 0) {
+      if (failure == null && hasHadErrors()) {
         try (var options = new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
             var nothing = new WriteBatch()) {
           db.write(options, nothing);
@@ -49,6 +52,29 @@ final class BackgroundFailure {
     } catch (RocksDBException e) {
       note(e);
     }
+  }
+
+  /**
+   * After a compaction has met a full disk, RocksDB keeps that error until the compaction would
+   * fit. Writes and flushes work meanwhile, but RocksDB's own flush at the close doesn't.
+   */
+  void flushBeforeClose(Collection<ColumnFamily> families) {
+    try (var options = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
+      if (failure == null && hasHadErrors()) {
+        for (ColumnFamily family : families) {
+          db.flush(options, family.handle());
+        }
+      }
+    } catch (RocksDBException e) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "RocksDB can't flush, so the next start applies more of the node's log: "
+              + e.getMessage());
+    }
+  }
+
+  private boolean hasHadErrors() throws RocksDBException {
+    return db.getLongProperty("rocksdb.background-errors") > 0;
   }
 
   boolean hasHappened() {

@@ -312,7 +312,7 @@ final class ColumnFamily {
 
   private void closeNow() {
     sharedDatabase.idleIterators().closeAll();
-    handle.close();
+    sharedDatabase.close(handle);
     sharedDatabase.release();
   }
 }

@@ -1,5 +1,10 @@
 package dev.kvorum.kvnode.engine.rocksdb;
 
+import dev.kvorum.kvnode.engine.disk.ReplicaName;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -7,6 +12,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -33,6 +39,17 @@ final class FamilyCompaction {
   FamilyCompaction(SharedDatabase database, ColumnFamilyHandle handle) {
     this.database = database;
     this.handle = handle;
+  }
+
+  /** The replicas whose tables don't fit on the disk a second time. */
+  static Set<Long> replicasWithoutRoom(List<LiveFileMetaData> tables, long freeBytes) {
+    Map<Long, Long> sizes = new HashMap<>();
+    for (LiveFileMetaData table : tables) {
+      ReplicaName.parse(table.columnFamilyName())
+          .ifPresent(name -> sizes.merge(name.replica(), table.size(), Long::sum));
+    }
+    sizes.values().removeIf(bytes -> bytes <= freeBytes - SPARE_BYTES);
+    return sizes.keySet();
   }
 
   /** Compacts all files; returns false if it was cancelled. */

@@ -13,7 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.DBOptions;
 import org.rocksdb.LiveFileMetaData;
@@ -53,14 +52,18 @@ final class OpeningChecks {
     }
   }
 
-  /** A manifest that has lost its end looks whole. Its newer tables become {@link KeptFiles}. */
-  static void keepUnlistedTables(
+  /**
+   * A manifest that has lost its end looks whole. Its newer tables become {@link KeptFiles}.
+   *
+   * @return the tables that the manifest lists
+   */
+  static List<LiveFileMetaData> keepUnlistedTables(
       Path path, DBOptions options, List<ColumnFamilyDescriptor> families) throws RocksDBException {
     try {
       Set<Path> tables = files(path, "*.sst");
-      if (!tables.isEmpty()) {
-        tables.removeAll(listedTables(path, options, families));
-      }
+      List<LiveFileMetaData> listed =
+          tables.isEmpty() ? List.of() : listedTables(path, options, families);
+      listed.forEach(table -> tables.remove(Path.of(path.toString(), table.fileName())));
       if (!tables.isEmpty()) {
         for (Path manifest : files(path, "MANIFEST-*")) {
           KeptFiles.link(path, manifest);
@@ -69,6 +72,7 @@ final class OpeningChecks {
       for (Path table : tables) {
         KeptFiles.move(path, table);
       }
+      return listed;
     } catch (IOException e) {
       throw FileErrors.of("opening RocksDB in " + path, e);
     }
@@ -95,13 +99,11 @@ final class OpeningChecks {
   }
 
   /** Opens the database a first time, for reading: only that deletes nothing. */
-  private static Set<Path> listedTables(
+  private static List<LiveFileMetaData> listedTables(
       Path path, DBOptions options, List<ColumnFamilyDescriptor> families) throws RocksDBException {
     try (RocksDB database =
         RocksDB.openReadOnly(options, path.toString(), families, new ArrayList<>())) {
-      return database.getLiveFilesMetaData().stream()
-          .map(table -> Path.of(path.toString(), table.fileName()))
-          .collect(Collectors.toSet());
+      return database.getLiveFilesMetaData();
     }
   }
 

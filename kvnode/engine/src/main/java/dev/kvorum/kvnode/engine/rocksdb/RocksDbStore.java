@@ -72,16 +72,18 @@ public final class RocksDbStore implements EngineStore {
   }
 
   /**
-   * @param damaged replicas whose files are not compacted
+   * @param damaged replicas whose files are not compacted: a compaction that reads the damage would
+   *     stop the writes of all families
    * @param heap for batches that are joined before they are written
    */
   public static RocksDbStore open(
       Path directory, RocksDbOptions options, Set<Long> damaged, MemoryShare heap) {
     make(directory);
     List<ColumnFamilyHandle> handles = new ArrayList<>();
+    Set<Long> paused = new HashSet<>(damaged);
     RocksDbStore store =
-        new RocksDbStore(SharedDatabase.open(directory, options, damaged, handles), options, heap);
-    store.uncompacted.addAll(damaged);
+        new RocksDbStore(SharedDatabase.open(directory, options, paused, handles), options, heap);
+    store.uncompacted.addAll(paused);
     try {
       for (ColumnFamilyHandle handle : handles.subList(1, handles.size())) {
         store.add(new ColumnFamily(nameOf(handle, directory), store.sharedDatabase, handle));
@@ -196,6 +198,7 @@ public final class RocksDbStore implements EngineStore {
     }
     closed = true;
     indexUpgrade.close();
+    sharedDatabase.failure().flushBeforeClose(families.values());
     sharedDatabase.releaseDiscarded();
     families.values().forEach(ColumnFamily::release);
     families.clear();

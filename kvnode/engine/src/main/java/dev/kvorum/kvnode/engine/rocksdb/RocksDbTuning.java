@@ -10,7 +10,6 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.Env;
 import org.rocksdb.IndexType;
-import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
@@ -89,9 +88,10 @@ final class RocksDbTuning implements AutoCloseable {
       new CompactionOptionsUniversal().setMaxSizeAmplificationPercent(SPACE_AMPLIFICATION_PERCENT);
   private final BloomFilter bloom = new BloomFilter(BLOOM_BITS_PER_KEY);
   private final SstFileManager files = fileManager();
+  private final DisabledLog log = new DisabledLog();
   private final DBOptions dbOptions;
   private final ColumnFamilyOptions familyOptions;
-  private final ColumnFamilyOptions damagedFamilyOptions;
+  private final ColumnFamilyOptions pausedFamilyOptions;
 
   RocksDbTuning(RocksDbOptions options) {
     this.options = options;
@@ -100,7 +100,7 @@ final class RocksDbTuning implements AutoCloseable {
     memtableBytesMax = options.writeBufferBytes() + options.blockCacheBytes() / 2;
     dbOptions = dbOptions(options);
     familyOptions = familyOptions(options);
-    damagedFamilyOptions = familyOptions(options).setDisableAutoCompactions(true);
+    pausedFamilyOptions = familyOptions(options).setDisableAutoCompactions(true);
   }
 
   RocksDbOptions options() {
@@ -108,8 +108,8 @@ final class RocksDbTuning implements AutoCloseable {
   }
 
   /** Deletes faster while the files that wait for it are more than a quarter of the free space. */
-  void adaptDeletions(long usedFileBytes, long freeBytes) {
-    boolean isUrgent = files.getTotalSize() - usedFileBytes > freeBytes / 4;
+  void adaptDeletions(long trashBytes, long freeBytes) {
+    boolean isUrgent = trashBytes > freeBytes / 4;
     files.setDeleteRateBytesPerSecond(
         isUrgent ? URGENTLY_DELETED_BYTES_PER_SECOND : DELETED_BYTES_PER_SECOND);
   }
@@ -136,18 +136,19 @@ final class RocksDbTuning implements AutoCloseable {
     return familyOptions;
   }
 
-  /** A compaction that reads the damage would stop the writes of all families. */
-  ColumnFamilyOptions damagedFamilyOptions() {
-    return damagedFamilyOptions;
+  /** For a family that begins without background compactions. */
+  ColumnFamilyOptions pausedFamilyOptions() {
+    return pausedFamilyOptions;
   }
 
   @Override
   public void close() {
     familyOptions.close();
-    damagedFamilyOptions.close();
+    pausedFamilyOptions.close();
     compaction.close();
     dbOptions.close();
     files.close();
+    log.close();
     bloom.close();
     writeBuffers.close();
     cache.close();
@@ -199,10 +200,8 @@ final class RocksDbTuning implements AutoCloseable {
         .setMaxManifestFileSize(4 * MIB)
         // Otherwise each file takes up to 70 MiB of the volume while it is written.
         .setAllowFAllocate(false)
-        // Keeps RocksDB's own log small and disables the timers for its statistics.
-        .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-        .setMaxLogFileSize(MIB)
-        .setKeepLogFileNum(2)
+        .setLogger(log)
+        // Disables the timers for RocksDB's statistics.
         .setStatsDumpPeriodSec(0)
         .setStatsPersistPeriodSec(0);
   }
@@ -233,6 +232,11 @@ final class RocksDbTuning implements AutoCloseable {
         // memtables: with a million values of 1 KiB puts take 50 % more CPU time.
         .setCompactionStyle(CompactionStyle.UNIVERSAL)
         .setCompactionOptionsUniversal(compaction)
+        // By default RocksDB rewrites all files that are 30 days old, on all nodes at about the
+        // same
+        // time. That gains nothing: the node compacts a replica when it has garbage.
+        .setPeriodicCompactionSeconds(0)
+        .setTtl(0)
         .setLevel0FileNumCompactionTrigger(RUNS)
         .setLevel0SlowdownWritesTrigger(RUNS_MAX)
         .setLevel0StopWritesTrigger(2 * RUNS_MAX)

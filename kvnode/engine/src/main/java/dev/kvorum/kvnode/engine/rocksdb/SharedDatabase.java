@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.engine.rocksdb;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.disk.ReferenceCount;
 import dev.kvorum.kvnode.engine.disk.ReplicaName;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -10,10 +11,12 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.MutableDBOptions;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
@@ -41,6 +44,7 @@ final class SharedDatabase {
   private final RocksDbTuning rocksDbTuning;
   private final RocksDB db;
   private final BackgroundFailure failure;
+  private final FamilyHandles handles;
   private final ReadOptions reads = new ReadOptions();
   private final WriteOptions writes = new WriteOptions().setDisableWAL(true);
   private final FlushOptions flushes = new FlushOptions().setWaitForFlush(true);
@@ -57,29 +61,30 @@ final class SharedDatabase {
     this.rocksDbTuning = rocksDbTuning;
     this.db = db;
     failure = new BackgroundFailure(db, path);
+    handles = new FamilyHandles(db);
   }
 
   /**
    * Opens the database and adds the handles of all its families to {@code handles}, the default
    * family first.
+   *
+   * @param paused replicas that begin without background compactions. This method adds those whose
+   *     compaction would not fit on the disk, since RocksDB begins due compactions while it opens
    */
   static SharedDatabase open(
-      Path path, RocksDbOptions options, Set<Long> damaged, List<ColumnFamilyHandle> handles) {
+      Path path, RocksDbOptions options, Set<Long> paused, List<ColumnFamilyHandle> handles) {
     RocksDbLibrary.load();
     OpeningChecks.checkManifest(path);
     TableFiles.deleteUnfinished(path);
+    DisabledLog.deleteFiles(path);
     RocksDbTuning rocksDbTuning = new RocksDbTuning(options);
     try {
-      List<ColumnFamilyDescriptor> families = new ArrayList<>();
-      for (byte[] name : names(path, rocksDbTuning)) {
-        boolean isDamaged =
-            ReplicaName.parse(name).filter(found -> damaged.contains(found.replica())).isPresent();
-        families.add(
-            new ColumnFamilyDescriptor(
-                name,
-                isDamaged ? rocksDbTuning.damagedFamilyOptions() : rocksDbTuning.familyOptions()));
-      }
-      OpeningChecks.keepUnlistedTables(path, rocksDbTuning.dbOptions(), families);
+      List<byte[]> names = names(path, rocksDbTuning);
+      List<LiveFileMetaData> tables =
+          OpeningChecks.keepUnlistedTables(
+              path, rocksDbTuning.dbOptions(), families(names, rocksDbTuning, paused));
+      paused.addAll(FamilyCompaction.replicasWithoutRoom(tables, path.toFile().getUsableSpace()));
+      List<ColumnFamilyDescriptor> families = families(names, rocksDbTuning, paused);
       return new SharedDatabase(
           path,
           rocksDbTuning,
@@ -151,7 +156,17 @@ final class SharedDatabase {
   }
 
   void adaptDeletions(long freeBytes) {
-    rocksDbTuning.adaptDeletions(sumOfFamilies(TABLE_BYTES), freeBytes);
+    rocksDbTuning.adaptDeletions(trashBytes(), freeBytes);
+  }
+
+  /**
+   * The size of the files that wait for their deletion. RocksDB's own count lacks ingested tables.
+   */
+  long trashBytes() {
+    return Stream.ofNullable(path.toFile().listFiles((_, name) -> name.endsWith(".trash")))
+        .flatMap(Stream::of)
+        .mapToLong(File::length)
+        .sum();
   }
 
   FlushOptions flushes() {
@@ -169,21 +184,21 @@ final class SharedDatabase {
     referenceCount.release();
   }
 
-  /**
-   * Synchronized, because replicas are restored concurrently and RocksDB's Java class keeps the
-   * handles in a list that is not thread-safe.
-   */
   synchronized ColumnFamilyHandle create(ReplicaName name) {
     try {
       // A family exists even if its options file didn't fit, and then we would lack its handle.
       if (!dropDiscarded() || freeBytes() < FamilyCompaction.SPARE_BYTES) {
         throw RocksDbErrors.noRoom();
       }
-      return db.createColumnFamily(
+      return handles.create(
           new ColumnFamilyDescriptor(name.bytes(), rocksDbTuning.familyOptions()));
     } catch (RocksDBException e) {
       throw RocksDbErrors.of("creating " + name + " in RocksDB in " + path, e);
     }
+  }
+
+  void close(ColumnFamilyHandle handle) {
+    handles.close(handle);
   }
 
   /** Drops and releases a family, now or when the disk has room. */
@@ -268,6 +283,19 @@ final class SharedDatabase {
     }
     unmeasuredBytes.set(0);
     return true;
+  }
+
+  private static List<ColumnFamilyDescriptor> families(
+      List<byte[]> names, RocksDbTuning tuning, Set<Long> paused) {
+    List<ColumnFamilyDescriptor> families = new ArrayList<>();
+    for (byte[] name : names) {
+      boolean isPaused =
+          ReplicaName.parse(name).filter(found -> paused.contains(found.replica())).isPresent();
+      families.add(
+          new ColumnFamilyDescriptor(
+              name, isPaused ? tuning.pausedFamilyOptions() : tuning.familyOptions()));
+    }
+    return families;
   }
 
   private static List<byte[]> names(Path path, RocksDbTuning rocksDbTuning)

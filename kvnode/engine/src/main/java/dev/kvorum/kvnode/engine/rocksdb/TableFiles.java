@@ -14,6 +14,7 @@ import java.util.List;
 import org.rocksdb.EnvOptions;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
 
@@ -37,8 +38,7 @@ final class TableFiles {
     SharedDatabase database = family.database();
     List<String> files = new ArrayList<>();
     try (Options options = database.tableOptions();
-        var writing = new EnvOptions(database.dbOptions());
-        var adding = new IngestExternalFileOptions()) {
+        var writing = new EnvOptions(database.dbOptions())) {
       while (pairs.hasNext()) {
         files.add(database.path().resolve(family.name() + "-" + files.size() + SUFFIX).toString());
         try (var writer = new SstFileWriter(writing, options)) {
@@ -47,9 +47,7 @@ final class TableFiles {
         }
       }
       if (!files.isEmpty()) {
-        // No view sees the family yet, and its pairs are older than all that will be written.
-        adding.setMoveFiles(true).setSnapshotConsistency(false);
-        database.db().ingestExternalFile(family.handle(), files, adding);
+        ingest(family, files);
       }
     } catch (RocksDBException e) {
       database.failure().note(e);
@@ -65,6 +63,27 @@ final class TableFiles {
       delete(files);
     } catch (IOException e) {
       throw FileErrors.of("opening RocksDB in " + directory, e);
+    }
+  }
+
+  private static void ingest(ColumnFamily family, List<String> files) throws RocksDBException {
+    RocksDB db = family.database().db();
+    try (var adding = new IngestExternalFileOptions()) {
+      // No view sees the family yet, and its pairs are older than all that will be written.
+      adding.setSnapshotConsistency(false);
+      try {
+        db.ingestExternalFile(family.handle(), files, adding.setMoveFiles(true));
+      } catch (RocksDBException e) {
+        if (!String.valueOf(e.getMessage()).contains("while link file")) {
+          throw e;
+        }
+        // Linux answers EPERM on a file system without hard links, and RocksDB doesn't copy then.
+        // Copying one file at a time needs little extra room.
+        for (String file : files) {
+          db.ingestExternalFile(family.handle(), List.of(file), adding.setMoveFiles(false));
+          delete(List.of(Path.of(file)));
+        }
+      }
     }
   }
 

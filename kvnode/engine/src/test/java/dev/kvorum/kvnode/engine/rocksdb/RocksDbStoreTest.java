@@ -1,7 +1,9 @@
 package dev.kvorum.kvnode.engine.rocksdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.Batch;
@@ -18,6 +20,7 @@ import dev.kvorum.kvnode.engine.disk.ReplicaName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -61,6 +64,29 @@ class RocksDbStoreTest {
         assertEquals(REPLICAS, engine.appliedIndex());
       }
     }
+  }
+
+  @Test
+  void aStartDeletesTheLogsOfEarlierReleasesAndWritesNone() throws IOException {
+    Path current = Files.writeString(directory.resolve("LOG"), "options");
+    Path former = Files.writeString(directory.resolve("LOG.old.1767225600000000"), "options");
+    try (RocksDbStore store = RocksDbUnderTest.open(directory)) {
+      store.open(1).close();
+    }
+    assertFalse(Files.exists(current));
+    assertFalse(Files.exists(former));
+  }
+
+  /** RocksDB replaces its defaults by 30 days, so this reads the options that are in effect. */
+  @Test
+  void noFileIsCompactedForItsAge() throws Exception {
+    SharedDatabase database = RocksDbUnderTest.database(directory, new ArrayList<>());
+    ColumnFamily family = ColumnFamily.create(new ReplicaName(1, 0), database);
+    var options = database.db().getOptions(family.handle());
+    family.release();
+    database.release();
+    assertEquals(0, options.periodicCompactionSeconds());
+    assertEquals(0, options.ttl());
   }
 
   @Test
@@ -134,6 +160,33 @@ class RocksDbStoreTest {
     assertEquals(3, sharedDatabase.db().getPropertiesOfAllTables(restored.handle()).size());
     restored.release();
     sharedDatabase.release();
+  }
+
+  @Test
+  @Tag("slow")
+  void theTablesOfARestoreCountAsTrashAfterADrop() {
+    SharedDatabase database = RocksDbUnderTest.database(directory, new ArrayList<>());
+    ColumnFamily restored = ColumnFamily.create(new ReplicaName(1, 1), database);
+    byte[] incompressible = new byte[1 << 20];
+    EngineSeeds.random("RocksDbStoreTest").nextBytes(incompressible);
+    TableFiles.fill(
+        restored,
+        IntStream.range(0, 60)
+            .mapToObj(key -> new KeyValue(new byte[] {(byte) key}, incompressible))
+            .iterator());
+    assertTrue(database.trashBytes() < incompressible.length);
+
+    restored.discard();
+
+    // RocksDB takes more than half a second to delete this table.
+    assertTimeoutPreemptively(
+        Duration.ofMinutes(1),
+        () -> {
+          while (database.trashBytes() < incompressible.length && !Thread.interrupted()) {
+            Thread.onSpinWait();
+          }
+        });
+    database.release();
   }
 
   @Test

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.engine.rocksdb;
 
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.rocksdb.ColumnFamilyHandle;
 
 /** Gives the tests of other packages access to this one. */
@@ -21,7 +21,7 @@ public final class RocksDbUnderTest {
 
   /** Opens the database without the cleanup of a store. */
   static SharedDatabase database(Path directory, List<ColumnFamilyHandle> handles) {
-    return SharedDatabase.open(directory, SMALL, Set.of(), handles);
+    return SharedDatabase.open(directory, SMALL, new HashSet<>(), handles);
   }
 
   public static void crash(RocksDbStore store) {

@@ -5,8 +5,10 @@ import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.raft.Invariant;
 import dev.kvorum.kvnode.raft.LogPosition;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * Adds requests to the batch and to the index. It refuses every request that would make replay
@@ -26,6 +28,7 @@ final class BatchBuilder {
     switch (walRequest) {
       case WalRequest.Append(WalAppend append) -> append(append);
       case WalRequest.SetDependency change -> setDependency(change);
+      case WalRequest.MergeTombstones merge -> mergeTombstones(merge.range());
       case WalRequest.DeleteLog(long replica, Runnable _) -> {
         List<Long> buried = List.of(replica);
         replicaLogs.addTombstones(buried, buffer.tombstones(buried));
@@ -38,7 +41,7 @@ final class BatchBuilder {
     switch (walRequest) {
       case WalRequest.Append(WalAppend append) ->
           replicaLogs.find(append.replica()).ifPresent(ReplicaLog::written);
-      case WalRequest.SetDependency _, WalRequest.DeleteLog _ -> {}
+      case WalRequest.SetDependency _, WalRequest.DeleteLog _, WalRequest.MergeTombstones _ -> {}
     }
   }
 
@@ -70,6 +73,21 @@ final class BatchBuilder {
       log.setDependency(change.dependency());
       base(log, base);
     }
+  }
+
+  /** After a crash a node may have an older map. Its range must not bring a deleted id back. */
+  private void mergeTombstones(RangeTombstone wanted) throws IOException {
+    Tombstones tombstones = replicaLogs.tombstones();
+    if (wanted.end() < tombstones.rangeEnd()) {
+      return;
+    }
+    Set<Long> spared = new HashSet<>(wanted.spared());
+    spared.removeIf(tombstones::contains);
+    var range = new RangeTombstone(wanted.end(), spared);
+    Invariant.check(
+        replicaLogs.all().stream().noneMatch(log -> range.covers(log.replica())),
+        "a range tombstone spares each replica that has a log");
+    tombstones.setRange(range, buffer.rangeTombstone(range));
   }
 
   private void base(ReplicaLog log, LogBase logBase) throws IOException {

@@ -4,7 +4,6 @@ import dev.kvorum.kvnode.raft.Entry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Empties the oldest segment: appends its live records to the end of the log again, a bounded
@@ -65,12 +64,11 @@ final class CopyForward {
       }
       planReplica(log, oldest);
     }
-    List<Long> buried =
-        replicaLogs.tombstonePlaces().entrySet().stream()
-            .filter(tombstone -> tombstone.getValue().segment() == oldest)
-            .limit(bytesPerStep / Long.BYTES + 1)
-            .map(Map.Entry::getKey)
-            .toList();
+    Tombstones tombstones = replicaLogs.tombstones();
+    tombstones
+        .rangeIn(oldest)
+        .ifPresent(range -> add(RecordBuffer.bytesOf(range), () -> copyRange(range)));
+    List<Long> buried = tombstones.singlesIn(oldest, bytesPerStep / Long.BYTES + 1);
     if (!buried.isEmpty()) {
       add(RecordBuffer.bytesOfTombstones(buried.size()), () -> copyTombstones(buried));
     }
@@ -123,6 +121,11 @@ final class CopyForward {
     RecordLocation recordLocation =
         buffer.entries(RecordType.COPIED_ENTRIES, log.replica(), entries);
     return () -> log.move(EntriesHead.of(entries), recordLocation);
+  }
+
+  private Runnable copyRange(RangeTombstone range) throws IOException {
+    RecordLocation recordLocation = buffer.rangeTombstone(range);
+    return () -> replicaLogs.tombstones().setRange(range, recordLocation);
   }
 
   private Runnable copyTombstones(List<Long> buried) throws IOException {

@@ -161,6 +161,12 @@ public final class FeatureLevel {
   /** Shards log the date and count outages, and merges shift the donor's deadlines. */
   public static final int LOGGED_DATES = 6;
 
+  /** One record in the log stands for all replicas that a node has removed. */
+  public static final int RANGE_TOMBSTONES = 6;
+
+  /** A shard keeps one fence for all nodes that have left. */
+  public static final int COMMON_FENCES = 6;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 6;
 

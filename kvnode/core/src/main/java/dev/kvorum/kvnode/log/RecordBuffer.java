@@ -56,6 +56,10 @@ final class RecordBuffer {
     return mostBytesOf(logBase) - (dependency.isPresent() ? 0 : DEPENDENCY_BYTES);
   }
 
+  static int bytesOf(RangeTombstone range) {
+    return bytesOfTombstones(range.spared().size()) + Long.BYTES;
+  }
+
   /** The size of a base with a dependency. */
   static int mostBytesOf(LogBase logBase) {
     return BASE_FIXED_BYTES
@@ -131,6 +135,13 @@ final class RecordBuffer {
   RecordLocation tombstones(Collection<Long> replicas) throws IOException {
     open(RecordType.TOMBSTONES, bytesOfTombstones(replicas.size()));
     ids(replicas);
+    return close();
+  }
+
+  RecordLocation rangeTombstone(RangeTombstone range) throws IOException {
+    open(RecordType.RANGE_TOMBSTONE, bytesOf(range));
+    buffer.putLong(range.end());
+    ids(range.spared());
     return close();
   }
 

@@ -20,7 +20,9 @@ enum RecordType {
    */
   COPIED_ENTRIES(5),
   /** Replicas whose logs were deleted for good. */
-  TOMBSTONES(6);
+  TOMBSTONES(6),
+  /** A {@link RangeTombstone}. It replaces the one before it. */
+  RANGE_TOMBSTONE(7);
 
   /** The version that is written. Versions from {@link #VERSION_OLDEST} on can be read. */
   static final int VERSION = 2;

@@ -23,9 +23,14 @@ final class RecoveredMembers {
     entries(replica).put(entry.index(), entry);
   }
 
+  void forget(long replica) {
+    byReplica.remove(replica);
+  }
+
   /** The entries after an index, in order. */
   List<Entry> after(long replica, long base) {
-    return List.copyOf(entries(replica).tailMap(base, false).values());
+    return List.copyOf(
+        byReplica.getOrDefault(replica, new TreeMap<>()).tailMap(base, false).values());
   }
 
   private TreeMap<Long, Entry> entries(long replica) {

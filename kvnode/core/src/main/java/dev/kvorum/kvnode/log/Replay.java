@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Replays records at a start: each one changes the index as it did when it was written. */
 final class Replay {
@@ -37,7 +38,15 @@ final class Replay {
         long replica = payload.getLong();
         replicaLogs.of(replica).move(head(replica, payload), recordLocation);
       }
-      case TOMBSTONES -> replicaLogs.addTombstones(ids(payload), recordLocation);
+      case TOMBSTONES -> {
+        List<Long> deleted = ids(payload);
+        deleted.forEach(members::forget);
+        replicaLogs.addTombstones(deleted, recordLocation);
+      }
+      case RANGE_TOMBSTONE -> {
+        var range = new RangeTombstone(payload.getLong(), Set.copyOf(ids(payload)));
+        replicaLogs.tombstones().setRange(range, recordLocation);
+      }
     }
   }
 

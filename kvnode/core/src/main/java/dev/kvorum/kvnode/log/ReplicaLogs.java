@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.log;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -13,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ReplicaLogs {
 
   private final Map<Long, ReplicaLog> logs = new ConcurrentHashMap<>();
-  private final Map<Long, RecordLocation> tombstones = new ConcurrentHashMap<>();
+  private final Tombstones tombstones = new Tombstones();
 
   Optional<ReplicaLog> find(long replica) {
     return Optional.ofNullable(logs.get(replica));
@@ -29,26 +28,18 @@ final class ReplicaLogs {
   }
 
   boolean isDeleted(long replica) {
-    return tombstones.containsKey(replica);
+    return !logs.containsKey(replica) && tombstones.contains(replica);
   }
 
-  Set<Long> tombstones() {
-    return Set.copyOf(tombstones.keySet());
-  }
-
-  Map<Long, RecordLocation> tombstonePlaces() {
+  Tombstones tombstones() {
     return tombstones;
   }
 
   /** Adds or moves tombstones that are in one record. */
   void addTombstones(Collection<Long> replicas, RecordLocation record) {
     for (Long replica : replicas) {
+      tombstones.add(replica, record.segment());
       Optional.ofNullable(logs.remove(replica)).ifPresent(ReplicaLog::release);
-      // Each tombstone has its own share of the bytes, so the record lives as long as any of them.
-      var share = new RecordLocation(record.segment(), record.offset(), Long.BYTES);
-      share.segment().addLive(share.bytes());
-      Optional.ofNullable(tombstones.put(replica, share))
-          .ifPresent(before -> before.segment().addLive(-before.bytes()));
     }
   }
 }

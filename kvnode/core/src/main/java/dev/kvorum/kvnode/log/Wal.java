@@ -10,7 +10,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
@@ -168,9 +167,26 @@ public final class Wal implements Closeable {
     segments.freeSpaceWith(steps);
   }
 
-  /** Replicas that were deleted for good. Their ids are never used again on this node. */
-  public Set<Long> tombstones() {
-    return replicaLogs.tombstones();
+  /** Whether a tombstone keeps this node from ever opening a replica. Any thread. */
+  public boolean hasTombstone(long replica) {
+    return replicaLogs.isDeleted(replica);
+  }
+
+  /** Whether {@link #mergeTombstones} has work for a range with this end. Any thread. */
+  public boolean hasTombstonesToMerge(long end) {
+    return replicaLogs.tombstones().wouldShrinkWithRange(end);
+  }
+
+  /**
+   * Replaces the tombstones below the end of a range by one record, which needs {@link
+   * FeatureLevel#RANGE_TOMBSTONES}. No id loses its tombstone by that. A range that ends before the
+   * last one is ignored.
+   *
+   * @param range must spare each replica that has a log here, or may still get one
+   * @param done called as in {@link WalAppend}
+   */
+  public void mergeTombstones(RangeTombstone range, Runnable done) {
+    put(new WalRequest.MergeTombstones(range, done));
   }
 
   /**

@@ -52,6 +52,19 @@ sealed interface WalRequest {
     }
   }
 
+  /** Replaces single tombstones by a range. */
+  record MergeTombstones(RangeTombstone range, Runnable done) implements WalRequest {
+    @Override
+    public int bytes() {
+      return RecordBuffer.bytesOf(range);
+    }
+
+    @Override
+    public boolean mustBeForced() {
+      return true;
+    }
+  }
+
   /** Deletes a replica's log for good. */
   record DeleteLog(long replica, Runnable done) implements WalRequest {
 

@@ -148,6 +148,7 @@ final class RandomLog {
 
   private void bury(List<Long> replicas) {
     if (random.nextInt(4) == 0) {
+      write(new WalModel.Step.BuryRange(new RangeTombstone(nextReplica, walModel.replicas())));
       write(new WalModel.Step.Bury(replicas.getLast()));
     }
   }
@@ -175,6 +176,7 @@ final class RandomLog {
           wal.append(Appends.vote(replica, state.term(), state.votedFor(), NOTHING));
       case WalModel.Step.Append(long replica, List<Entry> entries) ->
           wal.append(Appends.entries(replica, entries, NOTHING));
+      case WalModel.Step.BuryRange(RangeTombstone range) -> wal.mergeTombstones(range, NOTHING);
       case WalModel.Step.Bury(long replica) -> wal.tombstone(replica, NOTHING);
     }
   }

@@ -190,6 +190,13 @@ class WalCrashTest {
         wal.tombstone(replica, () -> done(at, Force.ASKED));
         return;
       }
+      if (random.nextInt(100) == 0) {
+        var range = new RangeTombstone(nextReplica - 1, tip.replicas());
+        hand(List.of(new WalModel.Step.BuryRange(range)));
+        int at = steps.size();
+        wal.mergeTombstones(range, () -> done(at, Force.ASKED));
+        return;
+      }
       WalAppend draft = append(replica);
       hand(WalModel.steps(draft));
       int at = steps.size();

@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -81,6 +82,16 @@ class WalGoldenTest {
   }
 
   @Test
+  void aRangeTombstoneHoldsTheseBytes() throws IOException {
+    var disk = new SimDisk(1);
+    Wal wal = Wal.open(disk, WalOptions.DEFAULTS.withSegmentBytes(1024).withSpareSegments(0));
+    wal.mergeTombstones(new RangeTombstone(0x33, Set.of(0x11L, 0x22L)), NOTHING);
+    Appends.drain(wal);
+    byte[] segment = disk.bytes(Segment.pathOf(1));
+    check("range-tombstone.hex", Arrays.copyOf(segment, (int) end(segment)));
+  }
+
+  @Test
   void theCommittedSegmentIsRead() throws IOException {
     assertIsRead("segment.hex", 1);
   }
@@ -107,7 +118,7 @@ class WalGoldenTest {
     assertEquals(new LogBase.State.InSnapshot("5-9.snap"), replica.base().state());
     assertEquals(List.of(new LogPosition(10, 2), new LogPosition(11, 3)), replica.terms());
     assertEquals(12, replica.lastIndex());
-    assertEquals("[77]", wal.tombstones().toString());
+    assertEquals(List.of(77L), WalModel.buried(wal));
     List<Entry> entries = wal.read(replica.replica(), 10, Long.MAX_VALUE);
     assertEquals("put", new String(entries.getFirst().data(), StandardCharsets.UTF_8));
     assertEquals(EntryKind.MEMBERSHIP, entries.getLast().kind());

@@ -11,9 +11,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /** The reference model of {@link Wal}: the expected content as simple maps. */
 final class WalModel {
+  /** No test that uses the model deletes a higher id. */
+  private static final long REPLICA_MAX = 256;
 
   /** The change of one record. */
   sealed interface Step {
@@ -24,6 +27,8 @@ final class WalModel {
     record Append(long replica, List<Entry> entries) implements Step {}
 
     record Bury(long replica) implements Step {}
+
+    record BuryRange(RangeTombstone range) implements Step {}
   }
 
   private static final class Log {
@@ -50,6 +55,8 @@ final class WalModel {
       case Step.NewBase(long replica, LogBase logBase) -> rebase(log(replica), logBase);
       case Step.Vote(long replica, HardState state) -> log(replica).hardState = state;
       case Step.Append(long replica, List<Entry> entries) -> append(log(replica), entries);
+      case Step.BuryRange(RangeTombstone range) ->
+          LongStream.range(1, range.end()).filter(range::covers).forEach(buried::add);
       case Step.Bury(long replica) -> {
         logs.remove(replica);
         buried.add(replica);
@@ -98,13 +105,17 @@ final class WalModel {
   /** The content of a real log in the same form, from its recovered state and its entries. */
   static Map<String, String> view(Wal wal) {
     var view = new HashMap<String, String>();
-    view.put("buried", new TreeSet<>(wal.tombstones()).toString());
+    view.put("buried", buried(wal).toString());
     for (RecoveredReplica replica : wal.recovered()) {
       long first = replica.base().position().index() + 1;
       List<Entry> entries = wal.read(replica.replica(), first, Long.MAX_VALUE);
       view.put("replica " + replica.replica(), show(replica.base(), replica.hardState(), entries));
     }
     return view;
+  }
+
+  static List<Long> buried(Wal wal) {
+    return LongStream.rangeClosed(1, REPLICA_MAX).filter(wal::hasTombstone).boxed().toList();
   }
 
   private static String show(LogBase logBase, HardState state, Iterable<Entry> entries) {

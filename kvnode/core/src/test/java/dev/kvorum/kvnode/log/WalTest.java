@@ -150,9 +150,28 @@ class WalTest {
     wal.tombstone(1, NOTHING);
     drain(wal);
     reopen();
-    assertEquals(Set.of(1L), wal.tombstones());
+    assertEquals(List.of(1L), WalModel.buried(wal));
     assertEquals(List.of(), wal.recovered());
     wal.append(begin(1, NOTHING));
+    assertThrows(WalFailedException.class, () -> wal.doWork(0));
+  }
+
+  @Test
+  void theRangeOfAnOlderMapBringsNoIdBack() throws IOException {
+    wal.mergeTombstones(new RangeTombstone(5, Set.of(1L, 2L)), NOTHING);
+    wal.tombstone(2, NOTHING);
+    wal.tombstone(7, NOTHING);
+    wal.mergeTombstones(new RangeTombstone(5, Set.of(1L, 2L, 3L)), NOTHING);
+    wal.mergeTombstones(new RangeTombstone(3, Set.of(1L, 2L)), NOTHING);
+    drain(wal);
+    reopen();
+    assertEquals(List.of(2L, 3L, 4L, 7L), WalModel.buried(wal));
+  }
+
+  @Test
+  void aRangeTombstoneMustSpareEachLog() {
+    wal.append(begin(1, NOTHING));
+    wal.mergeTombstones(new RangeTombstone(2, Set.of()), NOTHING);
     assertThrows(WalFailedException.class, () -> wal.doWork(0));
   }
 

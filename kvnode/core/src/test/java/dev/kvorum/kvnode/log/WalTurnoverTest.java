@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -138,7 +139,30 @@ class WalTurnoverTest {
     disk.crash();
     wal = Wal.open(disk, SMALL);
     assertEquals(before, WalModel.view(wal).get("replica " + IDLE));
-    assertEquals(Set.of(GONE), wal.tombstones());
+    assertEquals(List.of(GONE), WalModel.buried(wal));
+  }
+
+  @Test
+  void scatteredTombstonesKeepTheirSegmentsOnlyUntilARangeCoversThem() throws IOException {
+    List<Long> gone = LongStream.range(1, 5_000).map(i -> 7 * i).boxed().toList();
+    gone.forEach(replica -> wal.tombstone(replica, NOTHING));
+    turnOverAndCrash();
+    assertEquals(gone, LongStream.range(1, 40_000).filter(wal::hasTombstone).boxed().toList());
+    assertTrue(segmentsOn(disk) > 9);
+
+    wal.mergeTombstones(new RangeTombstone(40_000, Set.of(BUSY)), NOTHING);
+    turnOverAndCrash();
+    assertEquals(1, segmentsOn(disk));
+    assertTrue(gone.stream().allMatch(wal::hasTombstone));
+    assertFalse(wal.hasTombstone(40_000));
+  }
+
+  private void turnOverAndCrash() throws IOException {
+    write(200);
+    compact();
+    drain(wal);
+    disk.crash();
+    wal = Wal.open(disk, SMALL);
   }
 
   @Test

@@ -134,7 +134,7 @@ final class Dependencies {
   }
 
   private void written(long replica, StagedDependency noted) {
-    if (wal.tombstones().contains(replica)) {
+    if (wal.hasTombstone(replica)) {
       deleted(replica);
     } else {
       records.replace(replica, noted.in(Stage.BEING_WRITTEN), noted.in(Stage.DURABLE));

@@ -3,13 +3,12 @@ package dev.kvorum.kvnode.shard.hosting;
 import dev.kvorum.kvnode.raft.Invariant;
 import dev.kvorum.kvnode.shard.hosting.ReplicaPhase.Absent;
 import dev.kvorum.kvnode.shard.hosting.ReplicaPhase.Deleted;
-import java.util.HashSet;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedCollection;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 
 /** The records of this node's replicas. Used in the background. */
 final class HostedReplicas {
@@ -17,7 +16,11 @@ final class HostedReplicas {
   private final NavigableMap<Long, HostedReplica> byId = new TreeMap<>();
 
   /** Replicas of which nothing is left. They have no record, and are never opened again. */
-  private final Set<Long> tombstones = new HashSet<>();
+  private final LongPredicate hasTombstone;
+
+  HostedReplicas(LongPredicate hasTombstone) {
+    this.hasTombstone = hasTombstone;
+  }
 
   /** A live view, in the order of their ids. */
   SequencedCollection<HostedReplica> all() {
@@ -33,14 +36,14 @@ final class HostedReplicas {
   }
 
   ReplicaPhase phase(long id) {
-    return tombstones.contains(id)
-        ? new Deleted(false)
-        : find(id).map(HostedReplica::phase).orElseGet(Absent::new);
+    return find(id)
+        .map(HostedReplica::phase)
+        .orElseGet(() -> hasTombstone.test(id) ? new Deleted(false) : new Absent());
   }
 
-  void addTombstone(long id) {
+  /** The replica has its tombstone, and its files are deleted. */
+  void forget(long id) {
     byId.remove(id);
-    tombstones.add(id);
   }
 
   void addIfAbsent(long id, long shard, ReplicaPhase phase) {

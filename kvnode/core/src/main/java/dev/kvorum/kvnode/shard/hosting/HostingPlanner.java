@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.hosting;
 
+import dev.kvorum.kvnode.log.RangeTombstone;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
@@ -10,6 +11,7 @@ import dev.kvorum.kvnode.shard.hosting.ReplicaPhase.Recovered;
 import dev.kvorum.kvnode.shard.hosting.ReplicaPhase.Running;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -103,6 +105,16 @@ final class HostingPlanner {
         .allMatch(
             each ->
                 !each.phase().startsFromLog() && each.damage().map(Damaged::hasState).orElse(true));
+  }
+
+  /**
+   * Covers the ids that the map has assigned, except for the replicas that are here or are to come.
+   * It also covers the replicas of other nodes, as a replica never changes its node.
+   */
+  RangeTombstone rangeTombstone() {
+    Set<Long> spared = new HashSet<>(placed.keySet());
+    replicas.all().forEach(each -> spared.add(each.id()));
+    return new RangeTombstone(map.next().replica(), spared);
   }
 
   /** For a shard that was merged away, only while a replica here depends on this one. */

@@ -119,7 +119,8 @@ public final class LocalReplicas {
   private final ReplicaRepair repair;
   private final ReplicaRestart restart;
 
-  private final HostedReplicas replicas = new HostedReplicas();
+  private final HostedReplicas replicas;
+  private final TombstoneMerger tombstoneMerger;
 
   /** Whether a replica may become ready to be opened or removed without a change of the map. */
   private volatile boolean waits;
@@ -151,7 +152,9 @@ public final class LocalReplicas {
     this.storage = storage;
     var opener = new ReplicaOpener(context, options);
     dependencies = new Dependencies(wal, this::review);
-    lineage = new LocalLineage(self, replica -> wal.tombstones().contains(replica), dependencies);
+    replicas = new HostedReplicas(wal::hasTombstone);
+    lineage = new LocalLineage(self, wal::hasTombstone, dependencies);
+    tombstoneMerger = new TombstoneMerger(context, state -> planner(state).rangeTombstone());
     wal.recovered().forEach(lineage::recovered);
     keyTransfers = new KeyTransferWork(lineage, dependencies, context);
     events = context.events();
@@ -172,7 +175,6 @@ public final class LocalReplicas {
             spaceReclaimer,
             stopped -> stop(lineage.stoppingWith(stopped.id())),
             this::close);
-    wal.tombstones().forEach(replicas::addTombstone);
     wal.recovered()
         .forEach(log -> replicas.addIfAbsent(log.replica(), log.base().shard(), new Recovered()));
   }
@@ -208,6 +210,7 @@ public final class LocalReplicas {
     clockWatch.tick(now);
     events.tick(now);
     keyTransfers.tick(now);
+    tombstoneMerger.tick(now);
     if (waits && now - nextReview >= 0) {
       nextReview = now + REVIEW_NANOS;
       review();
@@ -283,7 +286,7 @@ public final class LocalReplicas {
       close(List.of());
     }
     waits = false;
-    var planner = new HostingPlanner(self, state, replicas, lineage);
+    HostingPlanner planner = planner(state);
     Set<Step> tried = new HashSet<>();
     for (Optional<Step> step = planner.next(tried); step.isPresent(); step = planner.next(tried)) {
       tried.add(step.get());
@@ -292,6 +295,10 @@ public final class LocalReplicas {
     if (planner.hasAllStates()) {
       storage.deleteStoresSetAside();
     }
+  }
+
+  private HostingPlanner planner(ClusterState state) {
+    return new HostingPlanner(self, state, replicas, lineage);
   }
 
   private void execute(Step step, ClusterState state, HostingPlanner planner) {
@@ -387,7 +394,7 @@ public final class LocalReplicas {
 
   private void deleteFiles(long replica) {
     if (findsRoom(replica, () -> storage.deleteFiles(replica))) {
-      replicas.addTombstone(replica);
+      replicas.forget(replica);
     } else {
       replicas.enter(replica, new Deleted(true));
     }

@@ -107,7 +107,7 @@ public final class ReplicaOpener {
   public RaftReplica open(Opening opening, Engine engine, StateMachineFactory stateMachineFactory) {
     long replica = opening.replica();
     Invariant.check(
-        !context.wal().tombstones().contains(replica), "a removed replica is never opened again");
+        !context.wal().hasTombstone(replica), "a removed replica is never opened again");
     RecoveredReplica log = recovered.computeIfAbsent(replica, _ -> begin(opening));
     boolean hasState = !(opening.origin() instanceof Origin.WithoutState);
     if (hasState) {

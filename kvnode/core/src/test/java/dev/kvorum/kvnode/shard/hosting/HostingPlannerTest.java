@@ -31,7 +31,7 @@ class HostingPlannerTest {
       List.of(replica(0, 1), replica(1, 1), replica(1, 2), map.next().replica());
 
   private final List<String> names = List.of("meta", "data", "dropped", "newer");
-  private final HostedReplicas replicas = new HostedReplicas();
+  private final HostedReplicas replicas = new HostedReplicas(_ -> false);
 
   /** No step has an effect here, so these are all that one review would try. */
   @ParameterizedTest

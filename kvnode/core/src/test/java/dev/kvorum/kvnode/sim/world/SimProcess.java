@@ -410,7 +410,7 @@ final class SimProcess implements SimPlatform.Host {
 
   /** Whether the log has a tombstone of a replica. */
   boolean hasTombstone(long replica) {
-    return log.wal().tombstones().contains(replica);
+    return log.wal().hasTombstone(replica);
   }
 
   void learn(ClusterState state) {

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
+import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.log.LogBase;
 import dev.kvorum.kvnode.log.WalAppend;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
@@ -9,7 +10,9 @@ import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Keeps the log short: makes the state durable in the background, then removes the entries that it
@@ -19,6 +22,14 @@ final class Compactor {
 
   private static final long FLUSH_RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
+  /** A start applies so many entries of meta in a fraction of a second. */
+  private static final StepSize REPLAYED_ENTRIES_MAX =
+      new StepSize("entries between snapshots", 2048, 16);
+
+  /** A busy shard gets thousands of entries each second, and must not take a snapshot as often. */
+  private static final StepSize SNAPSHOT_PAUSE_SECONDS =
+      new StepSize("seconds between snapshots", 60, 1);
+
   private final ReplicaOptions options;
   private final ReplicaContext context;
   private final SnapshotFiles files;
@@ -27,6 +38,7 @@ final class Compactor {
   private boolean underWay;
   private boolean wanted;
   private long notBeforeNanos;
+  private long nextReplayLimitNanos;
 
   /** The engine's size at the last snapshot that was written here. */
   private long savedBytes = Long.MAX_VALUE;
@@ -54,6 +66,7 @@ final class Compactor {
     this.baseState = baseState;
     this.onReplicaThread = onReplicaThread;
     notBeforeNanos = context.clock().nanos();
+    nextReplayLimitNanos = notBeforeNanos;
     snapshots = new SnapshotMaker(options.shard(), context, files, onReplicaThread);
   }
 
@@ -127,6 +140,33 @@ final class Compactor {
   }
 
   /**
+   * Takes a snapshot of an engine in memory whose log has many entries and is larger than its
+   * state. A start has to apply all these entries again, and small ones take years to reach the
+   * soft limit.
+   *
+   * @param needed gives the last index that may be removed without harm to a follower
+   */
+  void limitReplay(RaftCore core, StateMachine machine, LongSupplier needed) {
+    if (options.keeping() == ReplicaOptions.Keeping.IN_ENGINE
+        || context.clock().nanos() - nextReplayLimitNanos < 0
+        || !mayBegin()) {
+      return;
+    }
+    int entriesMax = REPLAYED_ENTRIES_MAX.get();
+    long base = core.status().base();
+    boolean isReplaying = core.commit() - core.applied() >= entriesMax;
+    if (isReplaying
+        || core.applied() - base < entriesMax
+        || context.wal().retainedBytes(options.replica()) < machine.engine().sizeBytes()) {
+      return;
+    }
+    long upTo = Math.min(core.applied() - entriesMax / 4, needed.getAsLong());
+    if (upTo - base >= entriesMax / 2) {
+      begin(core, machine, new Checkpoint(core.appliedMark(), upTo, false));
+    }
+  }
+
+  /**
    * Removes up to three quarters of the entries, because the logs of the node together are too
    * long.
    *
@@ -188,6 +228,8 @@ final class Compactor {
       case IN_SNAPSHOTS -> {
         if (machine.keyValues().filter(KeyValueMachine::isNeeded).isEmpty()) {
           underWay = true;
+          nextReplayLimitNanos =
+              context.clock().nanos() + TimeUnit.SECONDS.toNanos(SNAPSHOT_PAUSE_SECONDS.get());
           long bytes = engine.sizeBytes();
           snapshots.begin(
               checkpoint.mark(),

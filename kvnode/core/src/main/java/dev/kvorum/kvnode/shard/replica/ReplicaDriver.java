@@ -425,6 +425,7 @@ final class ReplicaDriver {
     if (!install.isUnderWay()) { // otherwise the engine isn't at the applied index
       outgoing.beginTransfers(core, machine);
       compactor.check(core, machine, outgoing.pinned(core));
+      compactor.limitReplay(core, machine, () -> outgoing.neededAfter(core));
     }
     publishStatus();
     boolean isEngineFull = applier.isEngineFull();

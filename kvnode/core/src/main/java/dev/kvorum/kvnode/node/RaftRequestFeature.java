@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.peer.PeerRequestKind.Handler;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.shard.route.ForwardHandler;
 import dev.kvorum.kvnode.shard.route.RecordReserve;
+import dev.kvorum.kvnode.shard.transaction.FenceCleanup;
 import dev.kvorum.kvnode.shard.transaction.TransactionCoordinator;
 import dev.kvorum.kvnode.shard.transaction.TransactionRecovery;
 import java.util.Map;
@@ -15,6 +16,7 @@ record RaftRequestFeature(
     Map<Handler, RequestHandler> handlers,
     TransactionCoordinator transactions,
     TransactionRecovery recovery,
+    FenceCleanup fences,
     RecordReserve records,
     ShardQueues queues,
     BusyRetries retries)
@@ -29,6 +31,7 @@ record RaftRequestFeature(
         new TransactionCoordinator(
             node.context(), node.router(), node.platform().heap(), node.runId()),
         new TransactionRecovery(node.context(), node.router(), node.liveness()::isSilent),
+        new FenceCleanup(node.context(), node.router()),
         new RecordReserve(
             node.map(), node.router(), node.pressure(), node.platform().heap(), node.clock()),
         new ShardQueues(node.map(), node.local()::backlog, node.platform().heap(), node.clock()),
@@ -41,5 +44,6 @@ record RaftRequestFeature(
     records.tick(now);
     queues.tick(now);
     recovery.tick(now);
+    fences.tick(now);
   }
 }

@@ -14,11 +14,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The decisions of the attempts whose home is this shard, and its fences, as part of the replicated
- * state. It is held in memory, and each change is also in the engine's batch.
- *
- * <p>A fence is one number for each coordinating node. An attempt up to it that has no decision
- * never gets one, so a late copy does no harm after a decision was dropped (safety rule T1).
+ * The decisions of the attempts whose home is this shard, and its {@link Fences}, as part of the
+ * replicated state. It is held in memory, and each change is also in the engine's batch.
  */
 public final class DecisionTable {
   private static final byte FORMAT = 1;
@@ -30,8 +27,7 @@ public final class DecisionTable {
   static final int ITEM_BYTES = 72;
 
   private final Map<AttemptId, Outcome.Decided> decisions = new ConcurrentHashMap<>();
-  private final Map<Long, Long> fences = new TreeMap<>();
-  private long firstHash;
+  private final Fences fences = new Fences();
   private long heapBytes;
 
   /** Any thread. */
@@ -39,12 +35,17 @@ public final class DecisionTable {
     return Collections.unmodifiableMap(decisions);
   }
 
+  public Fences fences() {
+    return fences;
+  }
+
   /** Empty if the attempt is still to be decided. */
   Optional<Outcome.OfStep> find(AttemptId attempt) {
     return Optional.<Outcome.OfStep>ofNullable(decisions.get(attempt))
         .or(
             () ->
-                Optional.ofNullable(fences.get(attempt.node()))
+                fences
+                    .of(attempt.node())
                     .filter(fence -> attempt.number() <= fence)
                     .map(Outcome.Forgotten::new));
   }
@@ -72,14 +73,9 @@ public final class DecisionTable {
 
   void reload(Engine engine, HashRange own) {
     decisions.clear();
-    fences.clear();
     heapBytes = 0;
-    firstHash = own.from();
     EngineKeys.forEach(engine, EngineKeys.decisions(own), row -> load(row.value()));
-    EngineKeys.forEach(
-        engine,
-        EngineKeys.fences(firstHash),
-        row -> fences.put(EngineKeys.nodeOfFence(row.key()), WireBuffer.in(row.value()).getLong()));
+    fences.reload(engine, own);
   }
 
   /** A decision goes to the side of its home hash, a fence to both. */
@@ -88,30 +84,18 @@ public final class DecisionTable {
         .filter(attempt -> !kept.contains(attempt.homeHash()))
         .toList()
         .forEach(this::remove);
-    writeFences(child.from(), batch);
+    fences.writeAll(child.from(), batch);
   }
 
   void absorb(DecisionTable donor, Batch batch) {
     donor.decisions.forEach(
         (attempt, decided) -> batch.put(EngineKeys.decision(attempt), encode(attempt, decided)));
     donor.decisions.forEach(this::remember);
-    if (donor.firstHash < firstHash) {
-      fences.keySet().forEach(node -> batch.delete(EngineKeys.fence(firstHash, node)));
-      firstHash = donor.firstHash;
-    }
-    raiseFences(donor.fences, batch);
+    fences.absorb(donor.fences, batch);
   }
 
-  private void raiseFences(Map<Long, Long> others, Batch batch) {
-    others.forEach((node, number) -> fences.merge(node, number, Math::max));
-    writeFences(firstHash, batch);
-  }
-
-  private void writeFences(long underHash, Batch batch) {
-    fences.forEach(
-        (node, number) ->
-            batch.put(
-                EngineKeys.fence(underHash, node), new WireBuffer(Long.BYTES).u64(number).done()));
+  private void raiseFences(Map<Long, Long> byNode, Batch batch) {
+    byNode.forEach((node, number) -> fences.raise(node, number, batch));
   }
 
   private void remember(AttemptId attempt, Outcome.Decided decided) {

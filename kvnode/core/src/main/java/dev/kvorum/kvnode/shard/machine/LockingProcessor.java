@@ -48,6 +48,7 @@ record LockingProcessor(
       case TransactionStep.Finish finish -> finish(finish);
       case TransactionStep.Resolve(AttemptId attempt) -> resolve(attempt);
       case TransactionStep.Forget(List<AttemptId> attempts) -> forget(attempts);
+      case TransactionStep.MergeFences merge -> mergeFences(merge.nodes());
     };
   }
 
@@ -209,6 +210,11 @@ record LockingProcessor(
       tables.decisions().add(attempt, Outcome.Decided.ABORTED, commands.batch());
     }
     return known.orElse(Outcome.Decided.ABORTED);
+  }
+
+  private Outcome.Finished mergeFences(List<Long> nodes) {
+    tables.decisions().fences().mergeIntoCommon(nodes, commands.batch());
+    return new Outcome.Finished(own);
   }
 
   private Outcome.Finished forget(List<AttemptId> attempts) {

@@ -19,6 +19,7 @@ public final class StepCodec {
   private static final byte RESOLVE = 15;
   private static final byte FORGET = 16;
   private static final byte PREPARE_SPARING_HISTORY = 17;
+  private static final byte MERGE_FENCES = 18;
 
   /** Of a step without its operations. */
   private static final int USUAL_BYTES = 256;
@@ -50,6 +51,10 @@ public final class StepCodec {
           tickets(tickets, attempt(attempt, out.u8(FINISH)).u32(hash));
       case TransactionStep.Resolve(AttemptId attempt) -> attempt(attempt, out.u8(RESOLVE));
       case TransactionStep.Forget(List<AttemptId> attempts) -> attempts(attempts, out.u8(FORGET));
+      case TransactionStep.MergeFences(int hash, List<Long> nodes) -> {
+        out.u8(MERGE_FENCES).u32(hash).u32(nodes.size());
+        nodes.forEach(out::u64);
+      }
     }
     return out.done();
   }
@@ -57,7 +62,7 @@ public final class StepCodec {
   /** Whether a command is a step. */
   public static boolean isStep(byte[] encoded) {
     byte operation = CommandCodec.operationOf(encoded);
-    return PREPARE <= operation && operation <= PREPARE_SPARING_HISTORY;
+    return PREPARE <= operation && operation <= MERGE_FENCES;
   }
 
   /** Only such a step has a request id. */
@@ -98,6 +103,8 @@ public final class StepCodec {
       case FINISH -> new TransactionStep.Finish(attempt(in), in.getInt(), tickets(in));
       case RESOLVE -> new TransactionStep.Resolve(attempt(in));
       case FORGET -> new TransactionStep.Forget(attempts(in));
+      case MERGE_FENCES ->
+          new TransactionStep.MergeFences(in.getInt(), WireBuffer.list(in, ByteBuffer::getLong));
       default -> throw new IllegalArgumentException("no step of a transaction");
     };
   }

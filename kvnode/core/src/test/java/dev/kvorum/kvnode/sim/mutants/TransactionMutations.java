@@ -27,7 +27,7 @@ final class TransactionMutations {
   }
 
   static Mutation leavesTheFenceBehind() {
-    return Mutation.skips(DECISIONS, "split", DECISIONS + ".writeFences", _ -> {});
+    return Mutation.skips(DECISIONS, "split", "shard.machine.Fences.writeAll", _ -> {});
   }
 
   static Mutation ignoresTheTicket() {

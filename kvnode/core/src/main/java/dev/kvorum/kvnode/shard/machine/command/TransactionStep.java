@@ -125,6 +125,18 @@ public sealed interface TransactionStep extends Proposal {
     }
   }
 
+  /** Merges the fences of nodes that have left into the common fence of the shard with a hash. */
+  record MergeFences(int hash, List<Long> nodes) implements TransactionStep {
+    public MergeFences {
+      nodes = List.copyOf(nodes);
+    }
+
+    @Override
+    public int featureLevel() {
+      return FeatureLevel.COMMON_FENCES;
+    }
+  }
+
   /** Drops the decisions of attempts that are finished, and raises the fences to their numbers. */
   record Forget(List<AttemptId> attempts) implements TransactionStep {
     public Forget {

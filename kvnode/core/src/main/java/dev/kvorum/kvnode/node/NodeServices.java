@@ -54,6 +54,7 @@ record NodeServices(
     Termination termination = platform.termination();
     var dispatcher =
         new MessageDispatcher(local, liveness, termination::outdated, termination::removed);
+    map.addListener(state -> dispatcher.forget(state.removedNodes()));
     var pressure = new NodePressure(platform.heap(), log::hasRoom, map, clock);
     var meter = new NodeMeter(self.node(), platform, log, map);
     PeerNetwork peers = platform.connect(dispatcher, requests, joinQueue);

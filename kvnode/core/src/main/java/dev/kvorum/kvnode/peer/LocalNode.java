@@ -4,9 +4,9 @@ import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.peer.PeerRefusal.Reason;
 import dev.kvorum.kvnode.tls.LiveTls;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -28,7 +28,7 @@ final class LocalNode {
   private final Runnable suspended;
 
   private volatile PeerIdentity peerIdentity;
-  private volatile Set<Long> removed = Set.of();
+  private volatile List<Long> removed = List.of();
   private volatile int requiredLevel;
   private volatile Optional<PeerAddress> listening = Optional.empty();
 
@@ -74,9 +74,14 @@ final class LocalNode {
     return new Hello(shown, purpose, expected, settings.level(), listening);
   }
 
-  /** Sets the ids of removed nodes. */
+  /** Sets the ids of removed nodes, which are refused whatever boot they show. */
   void setRemovedNodes(Collection<Long> nodes) {
-    removed = Set.copyOf(nodes);
+    removed = List.copyOf(nodes); // shares the map's immutable list
+    boots.keySet().removeIf(this::isRemoved);
+  }
+
+  boolean isRemoved(long node) {
+    return removed.contains(node);
   }
 
   /** The newest feature level that this node supports. */
@@ -108,7 +113,7 @@ final class LocalNode {
   }
 
   private Optional<PeerRefusal> removal(long node) {
-    return removed.contains(node) ? Optional.of(PeerAdmission.removed(node)) : Optional.empty();
+    return isRemoved(node) ? Optional.of(PeerAdmission.removed(node)) : Optional.empty();
   }
 
   private Optional<PeerRefusal> oldLevel(Hello hello) {

@@ -47,7 +47,7 @@ final class PeerAcceptor {
   /** Counts the calls of {@link #forget}. */
   private final AtomicLong forgettings = new AtomicLong();
 
-  /** By node, the number of its latest {@link #forget}. */
+  /** By node, the number of its latest {@link #forget}. Removed nodes need none. */
   private final Map<Long, Long> forgotten = new ConcurrentHashMap<>();
 
   /**
@@ -107,6 +107,7 @@ final class PeerAcceptor {
   /** Closes all connections from a node, which may connect again. */
   void forget(long node) {
     forgotten.put(node, forgettings.incrementAndGet());
+    forgotten.keySet().removeIf(local::isRemoved);
     lanes.stream().filter(lane -> lane.hello().self().node() == node).forEach(AcceptedLane::close);
   }
 
@@ -192,6 +193,7 @@ final class PeerAcceptor {
       lane.finish();
     } else if (local.membership().isSuspended()
         || !local.isSufficient(hello.level())
+        || local.isRemoved(hello.self().node())
         || forgotten.getOrDefault(hello.self().node(), 0L) > begun) {
       lane.close(); // the state that the handshake checked has changed
     }

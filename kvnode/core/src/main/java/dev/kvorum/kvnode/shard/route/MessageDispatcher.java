@@ -48,6 +48,11 @@ public final class MessageDispatcher implements PeerEvents {
     return timesConnected.getOrDefault(node, 0);
   }
 
+  /** These nodes never connect again. */
+  public void forget(List<Long> removedNodes) {
+    timesConnected.keySet().removeIf(removedNodes::contains);
+  }
+
   @Override
   public void received(long node, List<Message> messages) {
     nodeLiveness.heard(node);

@@ -156,7 +156,7 @@ class FeatureLevelTest {
     return refusal.join();
   }
 
-  private static void install(DirectedCluster cluster, SimNode node, int level) {
+  static void install(DirectedCluster cluster, SimNode node, int level) {
     cluster.kill(node);
     node.install(level);
     cluster.boot(node);

@@ -91,7 +91,7 @@ public record TimeState(Optional<LoggedDate> date, List<TimeGap> gaps, long shif
     return withGaps(gaps.stream().flatMap(gap -> gap.within(range).stream()));
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     WireBuffer out = new WireBuffer().u8(FORMAT).u8(date.isPresent() ? 1 : 0);
     date.ifPresent(logged -> out.u64(logged.term()).u64(logged.aheadMillis()));
     out.u32(gaps.size());
@@ -99,7 +99,7 @@ public record TimeState(Optional<LoggedDate> date, List<TimeGap> gaps, long shif
     return out.u64(shiftedVersion).done();
   }
 
-  static TimeState decode(byte[] bytes) {
+  public static TimeState decode(byte[] bytes) {
     return WireBuffer.read(
         bytes,
         "a shard's time",

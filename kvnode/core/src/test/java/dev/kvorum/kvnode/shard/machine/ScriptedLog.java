@@ -29,6 +29,7 @@ public final class ScriptedLog {
   private final StateMachine machine;
   private final List<Entry> entries = new ArrayList<>();
   private long nowMillis = BEGIN_MILLIS;
+  private long term = 1;
 
   public ScriptedLog(StateMachine machine) {
     this.machine = machine;
@@ -140,6 +141,14 @@ public final class ScriptedLog {
     return append(CommandCodec.encode(command));
   }
 
+  void beginTerm() {
+    term++;
+  }
+
+  Entry append(TimeCommand command) {
+    return append(command.encode());
+  }
+
   Entry append(TransactionStep step) {
     return append(StepCodec.encode(step));
   }
@@ -167,14 +176,14 @@ public final class ScriptedLog {
 
   private Entry append(byte[] data) {
     machine.stamp(data, nowMillis);
-    var entry = new Entry(entries.size() + 1, 1, EntryKind.COMMAND, data);
+    var entry = new Entry(entries.size() + 1, term, EntryKind.COMMAND, data);
     entries.add(entry);
     return entry;
   }
 
   Entry append(ShardCommand command) {
     byte[] data = ShardCommandCodec.encode(command);
-    var entry = new Entry(entries.size() + 1, 1, EntryKind.SHARD, data);
+    var entry = new Entry(entries.size() + 1, term, EntryKind.SHARD, data);
     entries.add(entry);
     return entry;
   }
@@ -192,7 +201,7 @@ public final class ScriptedLog {
   }
 
   Entry append(EntryKind raftsOwn) {
-    var entry = new Entry(entries.size() + 1, 1, raftsOwn, new byte[0]);
+    var entry = new Entry(entries.size() + 1, term, raftsOwn, new byte[0]);
     entries.add(entry);
     return entry;
   }

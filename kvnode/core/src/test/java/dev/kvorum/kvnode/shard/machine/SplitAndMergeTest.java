@@ -9,14 +9,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.memory.MemoryStore;
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.Placement;
+import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
+import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +66,41 @@ public class SplitAndMergeTest {
     scriptedLog.passMillis(5_000);
     assertEquals(MOVED, scriptedLog.end(named("name", put(HIGH, "v"))));
     assertEquals(before, lineageModel.content(PARENT), "no version, no stamp and no name");
+  }
+
+  @Test
+  void anIncrementAfterAMergeHasTheKeysWhoseDeadlinesWereShifted() {
+    var node = new LineageModel();
+    var receiver = new ScriptedLog(node.begin(ShardState.begin(1, LOWER, 1)));
+    var donor = new ScriptedLog(node.begin(ShardState.begin(2, UPPER, 1))).passMillis(1_000_000);
+    var history = new ShardSettings(0, false, 0, 60_000, HistoryKeeps.RENEWALS, false);
+    List.of(receiver, donor).forEach(log -> log.apply(new ShardCommand.Configure(2, history)));
+    receiver.apply(put(keyIn(LOWER, 0), "permanent"));
+    donor.applyAll(put(keyIn(UPPER, 0), "permanent"), put(keyIn(UPPER, 1), "brief", 5_000));
+    long before = node.of(2).version();
+    long frozen = donor.apply(new ShardCommand.Freeze(3, 1));
+    ScriptedLog.ends(
+        node.of(1), List.of(receiver.append(new TimeCommand.LogDate(Optional.empty(), 1))));
+    receiver.apply(new ShardCommand.Absorb(3, 2, UPPER, frozen));
+
+    assertEquals(List.of(receiver.nowMillis() + 5_000), deadlinesChangedAfter(before, node.of(1)));
+    assertEquals(List.of(), deadlinesChangedAfter(node.of(1).version(), node.of(1)));
+    receiver.passMillis(60_000).expire(10);
+    assertEquals(receiver.nowMillis(), node.of(1).oldestChangeMillis(), "only the expiry is kept");
+  }
+
+  private static List<Long> deadlinesChangedAfter(long version, KeyValueMachine machine) {
+    var position = new WatchPosition(HashRange.ALL, version, version);
+    try (ShardView view = ShardView.of(machine).orElseThrow()) {
+      return view
+          .readChanges(
+              new ShardView.Selection(HashRange.ALL, 0), List.of(position), new byte[0], 1 << 20)
+          .orElseThrow()
+          .rows()
+          .stream()
+          .map(BackupRow::expiresAtMillis)
+          .toList();
+    }
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.Operation.Merge;
+import dev.kvorum.kvnode.meta.OperationPhase;
 import dev.kvorum.kvnode.meta.ShardComparison;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardSettings;
@@ -138,6 +139,11 @@ public final class ClusterHistory {
           "a name is free only when its shards are closed",
           shard);
     }
+  }
+
+  /** Whether a merge has been decided so far. */
+  public boolean hasMerged() {
+    return merges.containsValue(OperationPhase.ABSORBING);
   }
 
   /** The newest map that any node has had, also one that is down now. */

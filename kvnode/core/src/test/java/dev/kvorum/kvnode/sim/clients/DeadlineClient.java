@@ -88,7 +88,9 @@ record DeadlineClient(SimContext context, TransactionSender sender, SplittableRa
                     && steps.contains(
                         new Outcome.PreconditionFailed(OptionalLong.of(found.version())));
             SimFailure.check(
-                isTouchSent || !hasOtherDeadline, "a deadline stays until a touch", mark);
+                isTouchSent || client.context.history().hasMerged() || !hasOtherDeadline,
+                "a deadline stays until a touch or a merge",
+                mark);
             isCommitted = outcome instanceof Outcome.Committed;
             check();
           });

@@ -331,6 +331,35 @@ public enum Mutant {
           "raft.RaftCore.leaderlessNanos",
           CodeBuilder::lconst_0)),
 
+  /** A read doesn't wait until an outage is counted (safety rule A25). */
+  READS_BEFORE_THE_GAP_COUNTS(
+      Mutation.returns("shard.replica.DateSchedule", "mayHaveOverdueKeys", false)),
+
+  /** A gap also counts against the keys that were written after it (safety rule A25). */
+  SHORTENS_LATER_KEYS(
+      Mutation.skips(
+          "shard.machine.ShardTime",
+          "set",
+          "shard.machine.VersionedValues.setStampsDeadlines",
+          _ -> {})),
+
+  /** A jump of the date under running nodes counts as an outage (safety rule A25). */
+  COUNTS_A_JUMP(
+      Mutation.skips(
+          "shard.machine.TimeGap",
+          "measured",
+          "shard.machine.AgreedDate$Jumps.forwardSince",
+          CodeBuilder::lconst_0)),
+
+  /** An increment after a merge lacks the keys whose deadlines were shifted (safety rule H8). */
+  SKIPS_SHIFTED_DEADLINES(
+      Scenario.Kind.RECORDED,
+      Mutation.skips(
+          "shard.machine.IncrementRows",
+          "after",
+          "shard.machine.TimeState.shiftedVersion",
+          CodeBuilder::lconst_0)),
+
   /** The holder of a lock counts its time from the answer (safety rule A15). */
   COUNTS_A_LOCK_FROM_THE_ANSWER(
       new Mutation(

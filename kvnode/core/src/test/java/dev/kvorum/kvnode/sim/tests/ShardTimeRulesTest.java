@@ -54,6 +54,7 @@ class ShardTimeRulesTest {
             DirectedCluster.ROOMY,
             DirectedCluster.wal(SyncPolicy.ALWAYS));
     cluster.raiseLevelTo(level);
+    cluster.pass(1_500); // until the nodes know how much room the others have
     receiver = cluster.shards().getFirst().id();
     donor = cluster.shards().getLast().id();
   }
@@ -78,13 +79,14 @@ class ShardTimeRulesTest {
   void ruleA9_aFrozenDonorThatHasJustGotAKeyIsNotMergedWithAShardAhead() {
     putAnHourAhead(receiver);
     put(donor, OptionalLong.empty());
+    byte[] key = keyOf(donor);
     SimNode leader = cluster.leaderOf(donor);
     cluster.reshard(1);
     untilMerge(OperationPhase.FREEZING);
     cluster.offer(leader, donor, command(donor, OptionalLong.of(TTL_MILLIS)));
     cluster.pass(5_000);
     assertEquals(shiftsDeadlines() ? 1 : 2, cluster.shards().size());
-    assertRemaining(keyOf(donor), TTL_MILLIS / 2, TTL_MILLIS);
+    assertRemaining(key, TTL_MILLIS / 2, TTL_MILLIS);
   }
 
   @Test
@@ -171,7 +173,10 @@ class ShardTimeRulesTest {
     cluster.nodes().forEach(cluster::rejoin);
     cluster.untilConverged();
     cluster.write(new Command.Delete(key, new Condition.Absent(), Optional.empty()));
-    assertRemaining(key, TTL_MILLIS - agedMillis * 11 / 10 - 3_000, TTL_MILLIS - agedMillis);
+    assertRemaining(
+        key,
+        TTL_MILLIS - agedMillis * 11 / 10 - 3_000,
+        TTL_MILLIS - agedMillis * 95 / 100); // simulated clocks drift
   }
 
   /**

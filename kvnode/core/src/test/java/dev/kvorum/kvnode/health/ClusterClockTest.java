@@ -1,0 +1,98 @@
+package dev.kvorum.kvnode.health;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.shard.machine.AgreedDate;
+import dev.kvorum.kvnode.shard.replica.FakeClock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ClusterClockTest {
+
+  private static final long DAY = Duration.ofDays(1).toMillis();
+
+  private final FakeClock right = new FakeClock();
+  private final FakeClock own = new FakeClock();
+  private final ClusterClock clock = new ClusterClock(own, 0, ClusterClock.DEFAULT_OUTAGE_LIMIT);
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4, 5, 7})
+  void ruleA24_noMinorityMovesTheDateWhateverItsClocksSay(int nodes) {
+    var random = new SplittableRandom(nodes);
+    for (int round = 0; round < 200; round++) {
+      long error = random.nextLong(-53 * 365 * DAY, 277 * 365 * DAY);
+      long[] errors = new long[nodes];
+      random.ints((nodes - 1) / 2, 0, nodes).forEach(node -> errors[node] = error);
+      hear(nodes, errors);
+      assertEquals(right.wallMillis(), clock.wallMillis());
+      assertEquals(AgreedDate.Jumps.NONE, clock.agreedDate().orElseThrow().jumps());
+    }
+  }
+
+  @Test
+  void halfOfTheNodesAgreeOnNothingAndGuessTheEarlierDate() {
+    hear(4, DAY, DAY, 0, 0);
+    assertEquals(Optional.empty(), clock.agreedDate());
+    assertTrue(clock.isDateGuessed());
+    assertEquals(right.wallMillis(), clock.wallMillis());
+  }
+
+  @Test
+  void aNodeThatIsCutOffCountsTheAgreedDateOnAndIgnoresItsOwnClock() {
+    hear(3, 0, 0);
+    pass(3_000);
+    assertEquals(Optional.empty(), clock.agreedDate());
+    hear(3, DAY);
+    assertEquals(right.wallMillis(), clock.wallMillis());
+    assertFalse(clock.isDateGuessed());
+  }
+
+  @Test
+  void aNodeThatStartsAfterAJumpLearnsOfItFromOneThatRuns() {
+    own.jumpMillis(DAY);
+    var notYetNoticed =
+        new DateReport(
+            own.wallMillis(), OptionalLong.of(right.wallMillis()), AgreedDate.Jumps.NONE);
+    clock.heard(1, notYetNoticed, own.nanos());
+    clock.compare(List.of(0L, 1L, 2L));
+    assertEquals(DAY, clock.agreedDate().orElseThrow().jumps().forwardMillis());
+  }
+
+  @Test
+  void aJumpBackIsAgreedOnlyWhenAllEarlierAnswersAreStale() {
+    hear(3, 0, 0);
+    for (int ping = 0; ping <= 6; ping++) {
+      hear(3, -DAY, -DAY);
+      assertEquals(Optional.empty(), clock.agreedDate());
+    }
+    hear(3, -DAY, -DAY);
+    assertEquals(right.wallMillis() - DAY, clock.agreedDate().orElseThrow().millis());
+  }
+
+  /** The first nodes answer a ping, with clocks that are so far off. The first one is this node. */
+  private void hear(int nodes, long... errors) {
+    pass(500);
+    own.jumpMillis(right.wallMillis() + errors[0] - own.wallMillis());
+    for (int node = 1; node < errors.length; node++) {
+      var report =
+          new DateReport(
+              right.wallMillis() + errors[node], OptionalLong.empty(), AgreedDate.Jumps.NONE);
+      clock.heard(node, report, own.nanos());
+    }
+    clock.compare(LongStream.range(0, nodes).boxed().toList());
+  }
+
+  private void pass(long millis) {
+    right.passMillis(millis);
+    own.passMillis(millis);
+  }
+}

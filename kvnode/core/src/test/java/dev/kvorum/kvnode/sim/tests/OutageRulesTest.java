@@ -1,0 +1,277 @@
+package dev.kvorum.kvnode.sim.tests;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.OperationPhase;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.ScriptedLog;
+import dev.kvorum.kvnode.shard.machine.TimeCommand;
+import dev.kvorum.kvnode.shard.machine.TimeGap;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.replica.PendingWrite;
+import dev.kvorum.kvnode.sim.Scenario;
+import dev.kvorum.kvnode.sim.clients.SimClient;
+import dev.kvorum.kvnode.sim.world.SimNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Keys with a TTL through outages and wrong dates. The nodes can't tell an outage from a date that
+ * is set while all are down, so these tests set the date.
+ */
+class OutageRulesTest {
+
+  private static final long HOUR = Duration.ofHours(1).toMillis();
+  private static final long DAY = 24 * HOUR;
+  private static final long YEAR = 365 * DAY;
+
+  /** The simulated time that a test takes at most, and all that new leaders may add to a life. */
+  private static final long SLACK = 60_000;
+
+  private DirectedCluster cluster;
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, MEMORY", "3, MEMORY", "3, ROCKSDB", "3, LMDB", "3, LEVELDB", "5, MEMORY"})
+  void ruleA25_notEvenTheFirstReadFindsAKeyThatEndedInAnOutage(int nodes, EngineKind engine) {
+    begin(nodes, engine);
+    put("session", HOUR);
+    put("licence", YEAR);
+    switchOff(30 * DAY);
+    List<List<Outcome.OfRead>> first =
+        cluster.nodes().stream().map(node -> beginRead(node, "session")).toList();
+    cluster.until("all have answered", () -> first.stream().noneMatch(List::isEmpty));
+    first.forEach(answer -> assertInstanceOf(Outcome.Missing.class, answer.getFirst()));
+    assertRemaining("licence", YEAR - 30 * DAY);
+  }
+
+  @Test
+  void ruleA25_theFirstWriteAfterAnOutageHasItsWholeLifeAndARetryIsStillKnown() {
+    begin();
+    Command once = ScriptedLog.named("once", ScriptedLog.put("lock", "a", HOUR));
+    Outcome.OfWrite answer = cluster.write(once);
+    switchOff(DAY);
+    put("lock", HOUR);
+    assertEquals(answer, cluster.write(once));
+    assertRemaining("lock", HOUR);
+  }
+
+  @Test
+  void ruleA9_theFirstTenSecondsOfAnOutageDoNotCount() {
+    begin();
+    put("lock", 3_000);
+    switchOff(8_000);
+    assertInstanceOf(Outcome.Found.class, read("lock"));
+  }
+
+  @ParameterizedTest
+  @EnumSource(TimeCommand.Decision.class)
+  void ruleA25_aLongOutageWaitsForADecisionThatSparesLaterKeys(TimeCommand.Decision decision) {
+    begin();
+    put("old", YEAR);
+    switchOff(60 * DAY);
+    put("new", HOUR);
+    assertRemaining("old", YEAR);
+    for (ShardDescriptor shard : cluster.shards()) {
+      SimNode leader = cluster.leaderOf(shard.id());
+      long deadline = leader.clock().nanos() + Duration.ofSeconds(5).toNanos();
+      var write =
+          new PendingWrite(decision.encode(), PendingWrite.DiskSpace.FREED, deadline, _ -> {});
+      assertTrue(leader.replica(shard.id()).orElseThrow().offer(write));
+    }
+    cluster.until("the gap is closed", () -> gaps().isEmpty());
+    assertRemaining("old", decision == TimeCommand.Decision.COUNT ? YEAR - 60 * DAY : YEAR);
+    assertRemaining("new", HOUR);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-57, 1, 40, 273})
+  void ruleA25_aStartOfAllNodesInAWrongYearLeavesNoTrace(int years) {
+    begin();
+    put("old", 10 * DAY);
+    switchOff(DAY + years * YEAR);
+    put("new", HOUR);
+    assertRemaining("old", 10 * DAY);
+    jump(-years * YEAR);
+    cluster.pass(6_000);
+    assertEquals(List.of(), gaps());
+    assertRemaining("old", 9 * DAY);
+    assertRemaining("new", HOUR);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-57 * 365, -3, 3, 400, 273 * 365})
+  void ruleA24_theDateOfAMinorityCountsForNothing(int days) {
+    begin();
+    put("old", 10 * DAY);
+    SimNode wrong = cluster.node(0);
+    SimNode late = cluster.node(2);
+    cluster.nodes().forEach(cluster::kill);
+    jump(DAY);
+    wrong.clock().jump(days * DAY);
+    cluster.others(late).forEach(cluster::boot);
+    cluster.pass(3_000);
+    put("new", HOUR);
+    assertRemaining("old", 10 * DAY);
+    cluster.boot(late);
+    cluster.pass(2_000);
+    assertRemaining("old", 9 * DAY);
+    assertRemaining("new", HOUR);
+  }
+
+  static Stream<Arguments> jumpsAndDelays() {
+    return Stream.of(-DAY, DAY)
+        .flatMap(
+            jump -> Stream.of(0, 150, 300, 450, 3_400).map(delay -> Arguments.of(jump, delay)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("jumpsAndDelays")
+  void ruleA25_aJumpUnderRunningNodesIsNoOutageWheneverTheLeaderRestarts(
+      long jump, int delayMillis) {
+    begin();
+    put("session", HOUR);
+    SimNode leader = cluster.leader();
+    jump(jump);
+    cluster.pass(delayMillis);
+    cluster.kill(leader);
+    cluster.boot(leader);
+    cluster.pass(100);
+    cluster.transferLeadership(leader);
+    cluster.pass(5_000);
+    switchOff(0);
+    assertRemaining("session", HOUR);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-57, MEMORY", "-1, ROCKSDB", "1, LMDB", "273, LEVELDB"})
+  void ruleA26_shardsOfTheLastReleaseKeepTheirLivesAndMergeWhateverTheirTimesAre(
+      int years, EngineKind engine) {
+    cluster =
+        DirectedCluster.of(
+            new Scenario.Shape(3, 2, 3, engine), DirectedCluster.ROOMY, DirectedCluster.WAL);
+    cluster.raiseLevelTo(FeatureLevel.LOGGED_DATES - 1);
+    List<String> keys = cluster.shards().stream().map(this::keyOf).toList();
+    switchOff(years * YEAR);
+    put(keys.getFirst(), 10 * DAY);
+    switchOff(-years * YEAR);
+    put(keys.getLast(), 10 * DAY);
+    switchOff(20 * DAY);
+    cluster.pass(2_000);
+    cluster.reshard(1);
+    cluster.restartWith(FeatureLevel.NEWEST);
+    cluster.pass(3_000);
+    assertEquals(2, cluster.shards().size());
+
+    cluster.finishUpgradeTo(FeatureLevel.NEWEST);
+    untilMerged();
+    keys.forEach(key -> assertRemaining(key, 10 * DAY));
+    switchOff(DAY);
+    keys.forEach(key -> assertRemaining(key, 9 * DAY));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FREEZING", "ABSORBING", "ADOPTING"})
+  void ruleA26_anOutageInAMergeCountsOnceForBothShards(OperationPhase phase) {
+    begin();
+    cluster.reshard(2);
+    cluster.until("the split has ended", () -> cluster.map().operations().isEmpty());
+    List<String> keys = cluster.shards().stream().map(this::keyOf).toList();
+    keys.forEach(key -> put(key, 10 * DAY));
+    cluster.reshard(1);
+    cluster.until(
+        "the merge is " + phase,
+        () -> cluster.map().merges().anyMatch(merge -> merge.phase() == phase));
+    switchOff(DAY);
+    cluster.pass(2_000);
+    untilMerged();
+    keys.forEach(key -> assertRemaining(key, 9 * DAY));
+  }
+
+  private void begin() {
+    begin(3, EngineKind.MEMORY);
+  }
+
+  private void begin(int nodes, EngineKind engine) {
+    var shape = new Scenario.Shape(nodes, 1, Math.min(nodes, 3), engine);
+    cluster = DirectedCluster.of(shape, DirectedCluster.ROOMY, DirectedCluster.WAL);
+    cluster.raiseLevel();
+    cluster.pass(500);
+  }
+
+  private void switchOff(long millis) {
+    cluster.nodes().forEach(cluster::kill);
+    jump(millis);
+    cluster.nodes().forEach(cluster::boot);
+  }
+
+  private void jump(long millis) {
+    cluster.nodes().forEach(node -> node.clock().jump(millis));
+  }
+
+  private void untilMerged() {
+    cluster.until("one shard is left", () -> cluster.map().operations().isEmpty());
+    assertEquals(1, cluster.shards().size());
+  }
+
+  private String keyOf(ShardDescriptor shard) {
+    return IntStream.range(0, 100)
+        .mapToObj(number -> "k" + number)
+        .filter(key -> cluster.owner(SimClient.bytes(key)) == shard.id())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private void put(String key, long ttlMillis) {
+    assertInstanceOf(
+        Outcome.Created.class, cluster.write(ScriptedLog.put(key, "value", ttlMillis)));
+  }
+
+  private List<TimeGap> gaps() {
+    return cluster.replica(cluster.leader()).machine().keyValues().orElseThrow().time().gaps();
+  }
+
+  private List<Outcome.OfRead> beginRead(SimNode at, String key) {
+    return cluster.begin(
+        at,
+        (store, until) ->
+            store.read(
+                ClusterState.DEFAULT_KEYSPACE,
+                SimClient.bytes(key),
+                Consistency.LINEARIZABLE,
+                until));
+  }
+
+  private Outcome.OfRead read(String key) {
+    List<Outcome.OfRead> answer = beginRead(cluster.leader(), key);
+    cluster.until("an answer", () -> !answer.isEmpty());
+    return answer.getFirst();
+  }
+
+  private void assertRemaining(String key, long millis) {
+    long remaining =
+        assertInstanceOf(Outcome.Found.class, read(key), key).ttlMillis().orElseThrow();
+    assertTrue(Math.abs(remaining - millis) <= SLACK, key + " has " + Duration.ofMillis(remaining));
+  }
+}

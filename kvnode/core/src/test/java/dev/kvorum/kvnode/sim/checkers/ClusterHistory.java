@@ -5,7 +5,6 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.Operation.Merge;
-import dev.kvorum.kvnode.meta.OperationPhase;
 import dev.kvorum.kvnode.meta.ShardComparison;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardSettings;
@@ -143,7 +142,7 @@ public final class ClusterHistory {
 
   /** Whether a merge has been decided so far. */
   public boolean hasMerged() {
-    return merges.containsValue(OperationPhase.ABSORBING);
+    return merges.containsValue(Decision.ABSORB);
   }
 
   /** The newest map that any node has had, also one that is down now. */

@@ -1186,13 +1186,14 @@ spec:
                 \ idle-timeout, dead-after, finish-upgrade-after, sweep-interval,\
                 \ block-cache, write-buffers, allowed-origins, tls-new-ca-delay, tls-old-ca-trust,\
                 \ slow-request, tracing-endpoint, tracing-ratio, compare-interval,\
-                \ warm-up, auto-repair and background-rate; the rest is the operator's"
+                \ warm-up, auto-repair, background-rate and outage-limit; the rest\
+                \ is the operator's"
               rule: "!has(self.config) || self.config.all(name, name in ['sync', 'sync-interval',\
                 \ 'request-timeout', 'drain-timeout', 'idle-timeout', 'dead-after',\
                 \ 'finish-upgrade-after', 'sweep-interval', 'block-cache', 'write-buffers',\
                 \ 'allowed-origins', 'tls-new-ca-delay', 'tls-old-ca-trust', 'slow-request',\
                 \ 'tracing-endpoint', 'tracing-ratio', 'compare-interval', 'warm-up',\
-                \ 'auto-repair', 'background-rate'])"
+                \ 'auto-repair', 'background-rate', 'outage-limit'])"
             - message: "config.idle-timeout, config.allowed-origins, config.sweep-interval\
                 \ and config.finish-upgrade-after need an image from 0.2.0 on: a node\
                 \ of 0.1.0 doesn't start with a setting that it doesn't know"
@@ -1215,6 +1216,13 @@ spec:
                 \ as 50Mi, and needs an image from 0.5.0 on"
               rule: "!has(self.config) || !('background-rate' in self.config) || (self.config['background-rate'].matches('^(auto|[1-9][0-9]{0,5}[MG]i)$')\
                 \ && !self.image.matches(':0[.][1-4][.]0(@|$)'))"
+            - message: "config.outage-limit must be a duration from a minute to a\
+                \ year, as 6h or 45d, and needs an image from 0.6.0 on"
+              rule: "!has(self.config) || !('outage-limit' in self.config) || (!self.image.matches(':0[.][1-5][.]0(@|$)')\
+                \ && (self.config['outage-limit'].matches('^([1-9][0-9]?|[12][0-9]{2}|3[0-5][0-9]|36[0-5])d$')\
+                \ || (self.config['outage-limit'].matches('^([0-9]{1,9}([.][0-9]{1,9})?(ns|us|µ\
+                s|ms|s|m|h))+$') && duration(self.config['outage-limit']) >= duration('1m')\
+                \ && duration(self.config['outage-limit']) <= duration('8760h'))))"
             - message: "config.compare-interval must be off, or a duration from a\
                 \ minute to a year, with its unit, as 24h"
               rule: "!has(self.config) || !('compare-interval' in self.config) ||\

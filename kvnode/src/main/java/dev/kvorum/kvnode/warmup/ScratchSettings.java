@@ -66,6 +66,7 @@ record ScratchSettings(NodeConfig real) {
         real.finishUpgradeAfter(),
         real.sweepInterval(),
         Optional.empty(),
+        real.outageLimit(),
         false,
         OptionalLong.empty(),
         new TracingConfig(real.tracing().slowRequest(), Optional.empty(), 0),

@@ -8,6 +8,9 @@ public final class DurationFormat {
   /** As Go prints them: {@code 1h30m0s}, {@code 1.5s}. */
   static final String GO = "^(" + NUMBER + "(ns|us|µs|ms|s|m|h))+$";
 
+  /** From {@code 1d} to {@code 365d}. CEL can't compare durations that are given in days. */
+  static final String DAYS_OF_A_YEAR = "^([1-9][0-9]?|[12][0-9]{2}|3[0-5][0-9]|36[0-5])d$";
+
   public static final String GO_WITH_DAYS = "^(" + NUMBER + "(ns|us|µs|ms|s|m|h|d))+$";
 
   public static final String PROMETHEUS =

@@ -44,12 +44,13 @@ import java.util.Map;
             + " 'request-timeout', 'drain-timeout', 'idle-timeout', 'dead-after',"
             + " 'finish-upgrade-after', 'sweep-interval', 'block-cache', 'write-buffers', 'allowed-origins',"
             + " 'tls-new-ca-delay', 'tls-old-ca-trust', 'slow-request', 'tracing-endpoint',"
-            + " 'tracing-ratio', 'compare-interval', 'warm-up', 'auto-repair', 'background-rate'])",
+            + " 'tracing-ratio', 'compare-interval', 'warm-up', 'auto-repair', 'background-rate',"
+            + " 'outage-limit'])",
     message =
         "config may set sync, sync-interval, request-timeout, drain-timeout, idle-timeout,"
             + " dead-after, finish-upgrade-after, sweep-interval, block-cache, write-buffers, allowed-origins,"
             + " tls-new-ca-delay, tls-old-ca-trust, slow-request, tracing-endpoint, tracing-ratio,"
-            + " compare-interval, warm-up, auto-repair and background-rate; the"
+            + " compare-interval, warm-up, auto-repair, background-rate and outage-limit; the"
             + " rest is the operator's")
 @ValidationRule(
     value =
@@ -81,6 +82,18 @@ import java.util.Map;
             + " !self.image.matches(':0[.][1-4][.]0(@|$)'))",
     message =
         "config.background-rate must be auto or a size in Mi or Gi, as 50Mi, and needs an image from 0.5.0 on")
+@ValidationRule(
+    value =
+        "!has(self.config) || !('outage-limit' in self.config) || (!self.image.matches(':0[.][1-5][.]0(@|$)') &&"
+            + " (self.config['outage-limit'].matches('"
+            + DurationFormat.DAYS_OF_A_YEAR
+            + "') ||"
+            + " (self.config['outage-limit'].matches('"
+            + DurationFormat.GO
+            + "') && duration(self.config['outage-limit']) >= duration('1m') &&"
+            + " duration(self.config['outage-limit']) <= duration('8760h'))))",
+    message =
+        "config.outage-limit must be a duration from a minute to a year, as 6h or 45d, and needs an image from 0.6.0 on")
 @ValidationRule(
     value =
         "!has(self.config) || !('compare-interval' in self.config) ||"

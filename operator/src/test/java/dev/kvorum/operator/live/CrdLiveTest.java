@@ -79,6 +79,10 @@ class CrdLiveTest {
         Arguments.of(
             "image: 'kvorum/kvnode:0.4.0', config: {background-rate: 50Mi}, " + SIZE,
             "from 0.5.0 on"),
+        Arguments.of("config: {outage-limit: 366d}, " + SIZE, "as 6h or 45d"),
+        Arguments.of("config: {outage-limit: 30s}, " + SIZE, "as 6h or 45d"),
+        Arguments.of(
+            "image: 'kvorum/kvnode:0.5.0', config: {outage-limit: 45d}, " + SIZE, "from 0.6.0 on"),
         Arguments.of("config: {compare-interval: 1s}, " + SIZE, "must be off, or a duration"),
         Arguments.of(
             "image: 'kvorum/kvnode:0.2.0', config: {slow-request: 1s}, " + SIZE, "from 0.3.0 on"),
@@ -110,6 +114,8 @@ class CrdLiveTest {
         "resources: {requests: {cpu: 2, memory: 268435456}, limits: {cpu: '2', memory: 256Mi}}",
         "config: {sync: interval, sync-interval: 50ms, dead-after: 24h, block-cache: 64Mi}",
         "config: {tracing-endpoint: 'http://collector.tracing:4318', tracing-ratio: '0.01'}",
+        "config: {outage-limit: 365d}",
+        "config: {outage-limit: 6h0m0s}",
         "config: {slow-request: 100ms, compare-interval: 'off', warm-up: 10s}",
         "config: {finish-upgrade-after: 168h, sweep-interval: 10m, background-rate: 50Mi}");
   }

@@ -162,9 +162,10 @@ public final class ConfigReader {
         sites(),
         new SecurityConfigReader(this, kubernetes()).read(),
         duration("dead-after"),
-        finishUpgradeAfter(),
+        longDuration("finish-upgrade-after"),
         duration("sweep-interval"),
         compareInterval(),
+        longDuration("outage-limit"),
         autoRepair(),
         backgroundRate(),
         TracingConfig.read(this),
@@ -382,8 +383,7 @@ public final class ConfigReader {
                     name, "a duration above zero with its unit, up to a day, as 500ms, 30s or 2m"));
   }
 
-  private Duration finishUpgradeAfter() {
-    String name = "finish-upgrade-after";
+  private Duration longDuration(String name) {
     return Quantities.longDuration(text(name))
         .orElseThrow(
             () -> wrong(name, "a duration with its unit, from a minute to a year, as 10m or 168h"));

@@ -49,6 +49,8 @@ import java.util.OptionalLong;
  *     it lacks writes
  * @param compareInterval between two comparisons of a shard's replicas; empty if they are only made
  *     on request
+ * @param outageLimit the longest outage that counts against TTLs without an administrator's
+ *     consent; the value of a shard's leader counts
  * @param autoRepair whether the node rebuilds damaged data from the other nodes without a request
  * @param backgroundBytesPerSecond for snapshots, splits and merges; empty: they yield to clients
  * @param warmUp how long a restarted node may warm up before it reports ready; zero for not at all
@@ -80,6 +82,7 @@ public record NodeConfig(
     Duration finishUpgradeAfter,
     Duration sweepInterval,
     Optional<Duration> compareInterval,
+    Duration outageLimit,
     boolean autoRepair,
     OptionalLong backgroundBytesPerSecond,
     TracingConfig tracing,

@@ -81,6 +81,7 @@ final class Settings {
     all.put("finish-upgrade-after", "24h");
     all.put("sweep-interval", "1h");
     all.put("compare-interval", "24h");
+    all.put("outage-limit", "45d");
     all.put("auto-repair", "on");
     all.put("background-rate", "auto");
     all.put("slow-request", "500ms");

@@ -7,7 +7,6 @@ import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.ClusterViewClient;
 import dev.kvorum.kvnode.control.LeadershipQuery;
 import dev.kvorum.kvnode.control.PropagationCheck;
-import dev.kvorum.kvnode.health.ClusterClock;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.identity.NodeDisk;
 import dev.kvorum.kvnode.kube.PodDiscovery;
@@ -241,7 +240,7 @@ public final class Node implements AutoCloseable {
         BalancerLimits.DEFAULT.deadAfter(config.deadAfter().toMillis()),
         level -> finishUpgradeAfter(config, level),
         config.sweepInterval(),
-        ClusterClock.DEFAULT_OUTAGE_LIMIT,
+        config.outageLimit(),
         ComparisonOptions.of(config.compareInterval()),
         repairs);
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.access.AllowedSites;
 import dev.kvorum.kvnode.control.bootstrap.BootstrapPlan;
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.health.ClusterClock;
 import dev.kvorum.kvnode.kube.KubeCluster;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.meta.balance.BalancerLimits;
@@ -52,6 +53,15 @@ class ConfigReaderTest {
   void aCollectorWithoutAPathGetsTheUsualOne(String given, URI used) {
     NodeConfig config = ConfigReader.read(Map.of("tracing-endpoint", given), Map.of());
     assertEquals(Optional.of(used), config.tracing().endpoint());
+  }
+
+  @Test
+  void theOutageLimitHasTheDefaultOfTheSimulationUnlessItIsSet() {
+    assertEquals(
+        ClusterClock.DEFAULT_OUTAGE_LIMIT, ConfigReader.read(Map.of(), Map.of()).outageLimit());
+    assertEquals(
+        Duration.ofHours(6),
+        ConfigReader.read(Map.of("outage-limit", "6h"), Map.of()).outageLimit());
   }
 
   @Test
@@ -207,6 +217,8 @@ class ConfigReaderTest {
         "ordinal | first | a number from 0",
         "dead-after | 0s | a duration above zero",
         "slow-request | 500 | a duration above zero",
+        "outage-limit | 45 | a duration with its unit, from a minute to a year",
+        "outage-limit | 366d | a duration with its unit, from a minute to a year",
         "background-rate | 512Ki | auto, or the bytes of a second from 1Mi on",
         "background-rate | fast | auto, or the bytes of a second from 1Mi on",
         "warm-up | 21s | auto, off, or a duration up to 20s",

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import dev.kvorum.kvnode.compare.ComparisonOptions;
 import dev.kvorum.kvnode.config.ConfigReader;
 import dev.kvorum.kvnode.config.NodeConfig;
-import dev.kvorum.kvnode.health.ClusterClock;
 import dev.kvorum.kvnode.identity.NodeDisk;
 import dev.kvorum.kvnode.log.WalListener;
 import dev.kvorum.kvnode.log.WalOptions;
@@ -74,7 +73,7 @@ final class ParallelNode implements AutoCloseable {
                 BalancerLimits.DEFAULT,
                 _ -> config.finishUpgradeAfter(),
                 config.sweepInterval(),
-                ClusterClock.DEFAULT_OUTAGE_LIMIT,
+                config.outageLimit(),
                 ComparisonOptions.of(config.compareInterval()),
                 repairs));
     core.start();

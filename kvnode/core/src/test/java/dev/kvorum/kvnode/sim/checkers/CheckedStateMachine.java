@@ -46,9 +46,11 @@ public record CheckedStateMachine(
     try {
       machine.apply(entries, new Listening(ends, applied));
     } catch (EngineException e) {
-      // A step of the shard reads its engine again after its write, and may meet damage then.
+      // A step of the shard, a logged date and a removal of expired keys read the engine again
+      // after
+      // their write, and may meet damage then.
       Entry first = entries.getFirst();
-      if (first.kind() == EntryKind.SHARD && machine.engine().appliedIndex() == first.index()) {
+      if (readsAfterItsWrite(first) && machine.engine().appliedIndex() == first.index()) {
         context.history().appliedWithoutOutcome(shard, replica, first);
       }
       throw e;
@@ -78,6 +80,13 @@ public record CheckedStateMachine(
         applied.applied(entry, end);
       }
     }
+  }
+
+  private boolean readsAfterItsWrite(Entry entry) {
+    return entry.kind() == EntryKind.SHARD
+        || entry.kind() == EntryKind.COMMAND
+            && machine.keyValues().isPresent()
+            && CommandCodec.isExpire(entry.data());
   }
 
   private void record(Entry entry, Map<Long, WriteResult> ends, Applied applied) {

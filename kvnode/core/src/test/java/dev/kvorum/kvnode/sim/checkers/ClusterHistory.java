@@ -111,10 +111,12 @@ public final class ClusterHistory {
     }
   }
 
-  /** A step of a shard is in a replica's engine, but its outcome was lost. */
-  void appliedWithoutOutcome(long shard, long replica, Entry step) {
-    groupOf(shard, replica).appliedWithoutOutcome(replica, step);
-    keys().stepApplied(shard, step.index());
+  /** An entry is in a replica's engine, but its outcome was lost. */
+  void appliedWithoutOutcome(long shard, long replica, Entry entry) {
+    groupOf(shard, replica).appliedWithoutOutcome(replica, entry);
+    if (entry.kind() == EntryKind.SHARD) {
+      keys().stepApplied(shard, entry.index());
+    }
   }
 
   /** A replica's state machine has applied these entries. */

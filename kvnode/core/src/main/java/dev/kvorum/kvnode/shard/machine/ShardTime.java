@@ -192,6 +192,6 @@ final class ShardTime {
 
   private void set(TimeState next) {
     state = next;
-    values.setStampsDeadlines(!next.gaps().isEmpty());
+    values.setStampsDeadlines(next.newestGapMillis());
   }
 }

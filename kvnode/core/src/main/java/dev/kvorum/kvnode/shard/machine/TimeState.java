@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.shard.machine;
 import dev.kvorum.kvnode.meta.HashRange;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
@@ -60,9 +61,19 @@ public record TimeState(Optional<LoggedDate> date, List<TimeGap> gaps, long shif
         .anyMatch(gap -> StoredValue.isExpired(deadlineMillis, gap.stampAt(dateMillis)));
   }
 
-  /** The gap that may follow the shard's last stamp. */
-  Optional<TimeGap> gapAfter(long stampMillis, HashRange own) {
+  /**
+   * The gap that may follow the shard's last stamp. The gap's own stamp is above those of all
+   * deadlines and gaps so far. Otherwise the last write before an outage would seem to be from
+   * after it.
+   */
+  Optional<TimeGap> gapAfter(long lastMillis, HashRange own) {
+    long stampMillis = Math.max(lastMillis, newestGapMillis().orElse(lastMillis)) + 1;
     return date.map(last -> TimeGap.unmeasured(own, stampMillis, stampMillis + last.aheadMillis()));
+  }
+
+  /** The highest stamp of an open gap, which may be a little ahead of the shard's time. */
+  OptionalLong newestGapMillis() {
+    return gaps.stream().mapToLong(TimeGap::stampMillis).max();
   }
 
   /** The shard goes on from a stamp, and doesn't know how much time has passed since. */

@@ -38,7 +38,7 @@ final class VersionedValues {
 
   private long defaultTtlMillis;
   private boolean removesRows;
-  private boolean stampsDeadlines;
+  private OptionalLong newestGapMillis = OptionalLong.empty();
 
   /** False only if no key has a deadline. It saves reads, and may differ between replicas. */
   private boolean mayHaveRows = true;
@@ -57,9 +57,11 @@ final class VersionedValues {
     removesRows = removes;
   }
 
-  /** While a {@link TimeGap} is open, a value tells when its deadline was set. */
-  void setStampsDeadlines(boolean stamps) {
-    stampsDeadlines = stamps;
+  /**
+   * While a {@link TimeGap} is open, a value tells when its deadline was set: not before that gap.
+   */
+  void setStampsDeadlines(OptionalLong newestGapMillis) {
+    this.newestGapMillis = newestGapMillis;
   }
 
   void setMayHaveRows(boolean may) {
@@ -178,11 +180,11 @@ final class VersionedValues {
   }
 
   private long setMillis(LockedKey change, Optional<byte[]> stored, long nowMillis) {
-    if (!stampsDeadlines) {
+    if (newestGapMillis.isEmpty()) {
       return StoredValue.BEFORE_ALL_GAPS;
     }
     return change.ttlMillis().isPresent()
-        ? nowMillis
+        ? Math.max(nowMillis, newestGapMillis.getAsLong())
         : StoredValue.setMillisOf(stored.orElseThrow());
   }
 

@@ -106,6 +106,9 @@ class LifetimePropertyTest {
 
     private void outage() {
       agreeOnTheDate();
+      if (random.nextBoolean()) {
+        write("key-" + random.nextInt(KEYS)); // its stamp is the last one before the gap
+      }
       long gap = random.nextLong(DAY, 2 * LIMIT);
       date += gap + LEFT_OUT;
       lives.replaceAll(

@@ -402,6 +402,7 @@ final class ReplicaDriver {
   /** The state was replaced by a snapshot. */
   private void restored(long index) {
     proposals.restored(index);
+    published.appliedStamp(machine.stampMillis(), context.clock().nanos());
     core.applied(index);
   }
 

@@ -78,6 +78,31 @@ class OutageRulesTest {
   }
 
   @Test
+  void aFollowerThatReturnsByASnapshotReportsTheRemainingLife() {
+    cluster = DirectedCluster.ofThree(DirectedCluster.TIGHT);
+    cluster.raiseLevel();
+    SimNode away = cluster.others(cluster.leader()).getFirst();
+    cluster.kill(away);
+    put("licence", YEAR);
+    for (int i = 0; i < 40; i++) {
+      cluster.write(Commands.put("large", "v".repeat(10_000)));
+      cluster.pass(100);
+    }
+    cluster.boot(away);
+    cluster.until(
+        "it has the key",
+        () ->
+            away.replica(cluster.shard()).isPresent()
+                && cluster.replica(away).status().applied() > 40);
+
+    long remaining =
+        assertInstanceOf(Outcome.Found.class, cluster.readLocally(away, "licence"))
+            .ttlMillis()
+            .orElseThrow();
+    assertTrue(Math.abs(remaining - YEAR) <= SLACK, Duration.ofMillis(remaining)::toString);
+  }
+
+  @Test
   void ruleA9_theFirstTenSecondsOfAnOutageDoNotCount() {
     begin();
     put("lock", 3_000);

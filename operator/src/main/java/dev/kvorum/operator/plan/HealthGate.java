@@ -20,12 +20,18 @@ final class HealthGate {
 
   /** The first disturbance of any node. */
   static Optional<Step.Wait> disturbed(ClusterHealth clusterHealth) {
-    return disturbed(clusterHealth, OptionalInt.empty());
+    return disturbedNode(clusterHealth).or(() -> reshaping(clusterHealth));
   }
 
-  /** The first disturbance, except for those of the node with this ordinal. */
+  /**
+   * The first disturbance that keeps the node with this ordinal from being restarted or drained.
+   *
+   * <p>A stalled reshard doesn't count. Below feature level 6 a merge may wait for months, and the
+   * upgrade that ends this wait needs each node to be restarted or removed.
+   */
   static Optional<Step.Wait> disturbedExcept(ClusterHealth clusterHealth, int ordinal) {
-    return disturbed(clusterHealth, OptionalInt.of(ordinal));
+    return disturbedNode(clusterHealth, OptionalInt.of(ordinal))
+        .or(() -> reshaping(clusterHealth).filter(_ -> !clusterHealth.cluster().stalled()));
   }
 
   /** The first disturbance of any node, without counting replicas that move. */
@@ -40,10 +46,6 @@ final class HealthGate {
         .boxed()
         .flatMap(ordinal -> node(clusterHealth, ordinal).stream())
         .findFirst();
-  }
-
-  private static Optional<Step.Wait> disturbed(ClusterHealth clusterHealth, OptionalInt except) {
-    return disturbedNode(clusterHealth, except).or(() -> reshaping(clusterHealth));
   }
 
   private static Optional<Step.Wait> disturbedNode(

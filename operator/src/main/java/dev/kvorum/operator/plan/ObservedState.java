@@ -211,6 +211,8 @@ public record ObservedState(
    * @param permit the node that may be stopped now
    * @param running descriptions of the operations that run
    * @param resharding whether one of them changes the number of shards
+   * @param stalled whether all of them are reshards that wait for their shards' clocks, or for the
+   *     end of the permit
    * @param waiting the cluster's own reasons to wait
    */
   public record Cluster(
@@ -224,6 +226,7 @@ public record ObservedState(
       Optional<String> permit,
       List<String> running,
       boolean resharding,
+      boolean stalled,
       List<String> waiting) {
 
     public Cluster {

@@ -149,6 +149,7 @@ final class OperatorSimulation {
             permit,
             running,
             shards != shardsWanted,
+            false,
             draining() > 0 && !isRoomElsewhere() ? List.of("too few nodes") : List.of()));
   }
 

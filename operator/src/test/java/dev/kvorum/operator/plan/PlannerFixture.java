@@ -35,6 +35,7 @@ final class PlannerFixture {
   boolean coordinatorHeard = true;
   boolean whole = true;
   boolean resharding;
+  boolean stalled;
   String engine = "rocksdb";
   Optional<String> permit = Optional.empty();
   List<String> running = List.of();
@@ -193,6 +194,7 @@ final class PlannerFixture {
                     permit,
                     running,
                     resharding,
+                    stalled,
                     waiting));
     return new ObservedState(journal, set, volumes, pods, unmade, cluster);
   }

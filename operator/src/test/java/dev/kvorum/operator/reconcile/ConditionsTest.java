@@ -60,6 +60,7 @@ class ConditionsTest {
             Optional.empty(),
             List.of(),
             false,
+            false,
             List.of());
     var seen =
         new ObservedState(
@@ -224,6 +225,7 @@ class ConditionsTest {
             true,
             Optional.empty(),
             List.of(),
+            false,
             false,
             List.of());
     return new ObservedState(

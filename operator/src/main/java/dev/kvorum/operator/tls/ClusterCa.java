@@ -7,12 +7,14 @@ import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.plan.Reason;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The operator's CA for one cluster: keeps the Secrets {@code NAME-ca} and {@code NAME-tls}. */
 final class ClusterCa {
@@ -31,13 +33,29 @@ final class ClusterCa {
    */
   private static final String ISSUED = "kvorum.dev/issued";
 
+  /** So long before the CA expires, its successor is published, for clients that copy the CAs. */
+  private static final Duration SUCCESSOR_PUBLISHED = Duration.ofDays(365);
+
+  /** So long before the CA expires, its successor takes over. That is well before any alert. */
+  private static final Duration SUCCESSOR_USED = Duration.ofDays(60);
+
+  /** Begins the names of the successor's files in the Secret. They are empty after it took over. */
+  private static final String NEXT = "next-";
+
   private final CertificateStore store;
   private final CertificateIssuer issuer;
   private final KVCluster cluster;
   private final String name;
   private final Instant now;
 
-  private record Ca(CertifiedKey key, Instant since) {}
+  private record Ca(CertifiedKey key, Instant since, Optional<CertifiedKey> successor) {
+
+    List<X509Certificate> trusted() {
+      return Stream.concat(Stream.of(key), successor.stream())
+          .flatMap(each -> each.chain().stream())
+          .toList();
+    }
+  }
 
   ClusterCa(CertificateStore store, CertificateIssuer issuer, KVCluster cluster, Instant now) {
     this.store = store;
@@ -55,7 +73,7 @@ final class ClusterCa {
         stored.isPresent() ? Optional.of(issued(stored.get())) : Optional.empty();
     Ca ca = ca();
     TrustBundle bundle =
-        stored.map(TrustBundle::of).orElse(TrustBundle.EMPTY).withCurrent(ca.key().chain(), now);
+        stored.map(TrustBundle::of).orElse(TrustBundle.EMPTY).withCurrent(ca.trusted(), now);
     NodeTrust trust = new NodeTrust(bundle.cas(), ObjectNames.tlsName(cluster));
     boolean isDue = current.filter(key -> !Renewal.isDue(key, trust, ca.since(), now)).isEmpty();
     CertifiedKey key =
@@ -85,15 +103,42 @@ final class ClusterCa {
       CertifiedKey made = issuer.ca(name, validity(CA_DAYS));
       store.writeSecret(secret, stored, made.files(), Map.of());
       log(secret, made);
-      return new Ca(made, now);
+      return new Ca(made, now, Optional.empty());
     }
-    CertifiedKey key = read(stored.get());
-    if (now.isAfter(key.certificate().getNotAfter().toInstant())) {
+    return renewed(secret, stored.get());
+  }
+
+  /** Replaces a CA before it expires. Its successor is trusted first, and used later (rule S1). */
+  private Ca renewed(String secret, StoredFiles stored) throws CertificateProblem {
+    CertifiedKey key = read(stored);
+    Instant since = Instant.parse(stored.metadata().getCreationTimestamp());
+    Instant expiry = key.certificate().getNotAfter().toInstant();
+    if (now.isAfter(expiry) && stored.withPrefix(NEXT).files().isEmpty()) {
+      // The operator's date may be wrong, and clients would not know a CA that is made now.
       throw CertificateProblem.unusable("the CA has expired; delete the Secret to get a new one")
           .inSecret(secret);
     }
-    store.updateOwners(secret, stored.get());
-    return new Ca(key, Instant.parse(stored.get().metadata().getCreationTimestamp()));
+    if (now.isBefore(expiry.minus(SUCCESSOR_PUBLISHED))) {
+      store.updateOwners(secret, stored);
+      return new Ca(key, since, Optional.empty());
+    }
+    StoredFiles next = stored.withPrefix(NEXT);
+    CertifiedKey successor =
+        next.files().isEmpty() ? issuer.ca(name, validity(CA_DAYS)) : read(next);
+    Instant published = successor.certificate().getNotBefore().toInstant().plus(BACKDATED);
+    boolean takesOver =
+        now.isAfter(expiry)
+            || (now.isAfter(expiry.minus(SUCCESSOR_USED))
+                && now.isAfter(published.plus(TrustBundle.OVERLAP)));
+    Map<String, String> files = new TreeMap<>(takesOver ? successor.files() : Map.of());
+    successor.files().forEach((file, text) -> files.put(NEXT + file, takesOver ? "" : text));
+    store.writeSecret(secret, Optional.of(stored), files, Map.of());
+    if (next.files().isEmpty()) {
+      log(secret, successor);
+    }
+    return takesOver
+        ? new Ca(successor, since, Optional.empty())
+        : new Ca(key, since, Optional.of(successor));
   }
 
   private CertifiedKey read(StoredFiles stored) throws CertificateProblem {

@@ -35,6 +35,18 @@ record StoredFiles(ObjectMeta metadata, Map<String, String> files) {
     return new StoredFiles(map.getMetadata(), map.getData());
   }
 
+  /** The files that have this prefix and are not empty, by the rest of their names. */
+  StoredFiles withPrefix(String prefix) {
+    Map<String, String> chosen = new TreeMap<>();
+    files.forEach(
+        (name, text) -> {
+          if (name.startsWith(prefix) && !text.isEmpty()) {
+            chosen.put(name.substring(prefix.length()), text);
+          }
+        });
+    return new StoredFiles(metadata, chosen);
+  }
+
   Map<String, String> annotations() {
     return metadata.getAnnotations();
   }

@@ -85,6 +85,53 @@ class ClusterCertificatesTest {
   }
 
   @Test
+  void eachCaGetsASuccessorThatIsPublishedTenMonthsBeforeItIsUsed() throws Exception {
+    usable(OWN, Duration.ZERO);
+    for (int made : List.of(0, 3286)) {
+      X509Certificate oldCa = inSecret().getFirst();
+      usable(OWN, Duration.ofDays(made + 3284));
+      assertEquals(List.of(oldCa), trusted());
+
+      usable(OWN, Duration.ofDays(made + 3286));
+      X509Certificate newCa = trusted().getLast();
+      String version = version("kv-ca");
+      usable(OWN, Duration.ofDays(made + 3589));
+      assertEquals(version, version("kv-ca"));
+      assertEquals(List.of(oldCa, newCa), inSecret());
+      certificate().verify(oldCa.getPublicKey());
+
+      usable(OWN, Duration.ofDays(made + 3591));
+      assertEquals(List.of(newCa, oldCa), trusted());
+      certificate().verify(newCa.getPublicKey());
+      usable(OWN, Duration.ofDays(made + 3593));
+      assertEquals(List.of(newCa), inSecret());
+    }
+  }
+
+  @Test
+  void aSuccessorThatIsMadeLateIsStillPublishedForADay() throws Exception {
+    usable(OWN, Duration.ZERO);
+    X509Certificate oldCa = inSecret().getFirst();
+    Duration late = Duration.ofDays(3640);
+
+    usable(OWN, late);
+    usable(OWN, late.plusHours(23));
+    certificate().verify(oldCa.getPublicKey());
+    X509Certificate newCa = trusted().get(1);
+    usable(OWN, late.plusHours(25));
+    certificate().verify(newCa.getPublicKey());
+  }
+
+  @Test
+  void aDateFarAheadReplacesNoCa() {
+    usable(OWN, Duration.ZERO);
+    String version = version("kv-ca");
+
+    assertInstanceOf(CertificateState.Unusable.class, reconcile(OWN, Duration.ofDays(15_000)));
+    assertEquals(version, version("kv-ca"));
+  }
+
+  @Test
   void formerCaGoesAtOnceWithTheObjectsThatHaveIt() throws Exception {
     run(3);
     secret("kv-ca").delete();

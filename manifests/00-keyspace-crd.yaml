@@ -50,7 +50,8 @@ spec:
                 default: "Retain"
                 description: "Retain leaves the keyspace in the cluster when this\
                   \ resource is deleted; Delete drops it, and its data can be restored\
-                  \ for 7 days. A resource that was never accepted drops nothing."
+                  \ for the time of keepDropped. A resource that was never accepted\
+                  \ drops nothing."
                 enum:
                 - "Delete"
                 - "Retain"
@@ -74,6 +75,12 @@ spec:
                 - "keys"
                 - "renewals"
                 - "values"
+                type: "string"
+              keepDropped:
+                description: "How long the data stays after deletionPolicy Delete\
+                  \ has dropped the keyspace, in whole hours or days from 0h to 30d.\
+                  \ Without: 7d."
+                maxLength: 4
                 type: "string"
               logWrites:
                 description: "Whether nodes log who writes which key. Without: false\
@@ -131,6 +138,9 @@ spec:
                 \ && self.history != 'none')"
             - message: "quota must be a quantity, as 10Gi, or 0 for none"
               rule: "!has(self.quota) || isQuantity(self.quota)"
+            - message: "keepDropped must be whole hours or days from 0h to 30d, as\
+                \ 24h or 7d"
+              rule: "!has(self.keepDropped) || self.keepDropped.matches('^(([12]?[0-9]|30)d|([1-6]?[0-9]?[0-9]|7[01][0-9]|720)h)$')"
           status:
             description: "The state that the operator last observed."
             properties:

@@ -109,6 +109,8 @@ backup:
   suspend: false
   # How many verified backups stay.
   keep: 14
+  # How much longer the last backup of a dropped or replaced keyspace stays, as 30d. Default: for ever.
+  keepDropped: ""
   # A Secret with the variables for S3, and KV_BACKUP_KEY to encrypt, in the cluster's namespace.
   secretName: ""
   # For a store with a private CA: a ConfigMap that has it as ca.crt, in the cluster's namespace.

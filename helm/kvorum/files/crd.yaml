@@ -119,6 +119,12 @@ spec:
                     description: "How many verified backups stay."
                     format: "int32"
                     type: "integer"
+                  keepDropped:
+                    description: "The last backup of a dropped or replaced keyspace\
+                      \ is deleted once it is this much older than all that keep counts,\
+                      \ as 30d. Without: never."
+                    maxLength: 5
+                    type: "string"
                   resources:
                     description: "CPU and memory of a backup or restore. Without:\
                       \ requests of 250m and 256Mi, and a limit of 512Mi."
@@ -213,6 +219,8 @@ spec:
                 - message: "backup.keep must be at least 1: it counts the verified\
                     \ backups that stay"
                   rule: "self.keep >= 1"
+                - message: "backup.keepDropped must be whole hours or days, as 30d"
+                  rule: "!has(self.keepDropped) || self.keepDropped.matches('^[0-9]{1,4}[hd]$')"
               commonAnnotations:
                 additionalProperties:
                   type: "string"

@@ -13,6 +13,9 @@ import java.util.List;
 @ValidationRule(
     value = "self.keep >= 1",
     message = "backup.keep must be at least 1: it counts the verified backups that stay")
+@ValidationRule(
+    value = "!has(self.keepDropped) || self.keepDropped.matches('^[0-9]{1,4}[hd]$')",
+    message = "backup.keepDropped must be whole hours or days, as 30d")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record BackupSpec(
     @JsonPropertyDescription("Where the backups are stored.") @Required BackupLocation target,
@@ -29,6 +32,10 @@ public record BackupSpec(
         @Size(min = 1, max = 64)
         String timeZone,
     @JsonPropertyDescription("How many verified backups stay.") @Default("14") Integer keep,
+    @JsonPropertyDescription(
+            "The last backup of a dropped or replaced keyspace is deleted once it is this much older than all that keep counts, as 30d. Without: never.")
+        @Size(max = 5)
+        String keepDropped,
     @JsonPropertyDescription("No scheduled backup or increment starts while this is true.")
         @Default("false")
         Boolean suspend,

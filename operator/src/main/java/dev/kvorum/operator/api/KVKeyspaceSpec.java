@@ -45,6 +45,10 @@ import io.fabric8.generator.annotation.ValidationRule;
 @ValidationRule(
     value = "!has(self.quota) || isQuantity(self.quota)",
     message = "quota must be a quantity, as 10Gi, or 0 for none")
+@ValidationRule(
+    value =
+        "!has(self.keepDropped) || self.keepDropped.matches('^(([12]?[0-9]|30)d|([1-6]?[0-9]?[0-9]|7[01][0-9]|720)h)$')",
+    message = "keepDropped must be whole hours or days from 0h to 30d, as 24h or 7d")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record KVKeyspaceSpec(
     @JsonPropertyDescription("The KVCluster in the same namespace.") @Required @Size(max = 63)
@@ -78,9 +82,13 @@ public record KVKeyspaceSpec(
         Integer replicationFactor,
     @JsonPropertyDescription(
             "Retain leaves the keyspace in the cluster when this resource is deleted; Delete drops"
-                + " it, and its data can be restored for 7 days. A resource that was never accepted drops nothing.")
+                + " it, and its data can be restored for the time of keepDropped. A resource that was never accepted drops nothing.")
         @Default("Retain")
-        DeletionPolicy deletionPolicy) {
+        DeletionPolicy deletionPolicy,
+    @JsonPropertyDescription(
+            "How long the data stays after deletionPolicy Delete has dropped the keyspace, in whole hours or days from 0h to 30d. Without: 7d.")
+        @Size(max = 4)
+        String keepDropped) {
 
   public KVKeyspaceSpec {
     deletionPolicy = deletionPolicy == null ? DeletionPolicy.RETAIN : deletionPolicy;

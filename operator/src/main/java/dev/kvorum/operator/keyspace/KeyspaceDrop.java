@@ -2,6 +2,7 @@ package dev.kvorum.operator.keyspace;
 
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
+import dev.kvorum.client.http.DurationText;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.observe.AdminResponse;
@@ -10,6 +11,7 @@ import dev.kvorum.operator.reconcile.EventPublisher;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.HttpURLConnection;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -68,15 +70,20 @@ final class KeyspaceDrop {
       kept(resource, NEVER_ACCEPTED);
       return;
     }
+    Optional<String> keep = Optional.ofNullable(resource.getSpec().keepDropped());
+    var request = AdminRoutes.DROP_KEYSPACE.of(id).withParameter("confirm", id);
     AdminResponse<?> end =
-        nodes.ask(cluster, AdminRoutes.DROP_KEYSPACE.of(id).withParameter("confirm", id));
+        nodes.ask(cluster, keep.map(time -> request.withParameter("keep", time)).orElse(request));
     if (!end.isSuccess()) {
       throw new IOException(end.why());
     }
     dropped(
         resource,
         cluster,
-        "is dropped: 'kv keyspaces undrop %s' restores it within 7 days".formatted(id));
+        keep.flatMap(DurationText::parse).filter(Duration::isZero).isPresent()
+            ? "is deleted with its data"
+            : "is dropped: 'kv keyspaces undrop %s' restores it within %s"
+                .formatted(id, keep.orElse("7 days")));
   }
 
   /** The Event is the cluster's, where {@code kubectl describe} still finds it. */

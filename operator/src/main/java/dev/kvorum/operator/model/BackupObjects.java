@@ -8,6 +8,8 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobBuilder;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -68,8 +70,12 @@ public final class BackupObjects {
   /** For a cluster with {@code spec.backup}. */
   public static CronJob cronJob(KVCluster cluster) {
     BackupSpec backup = cluster.getSpec().backup();
+    List<String> options = new ArrayList<>(List.of("--keep", backup.keep().toString()));
+    if (backup.keepDropped() != null) {
+      options.addAll(List.of("--keep-dropped", backup.keepDropped()));
+    }
     return cronJob(
-        cluster, JobPod.Purpose.BACKUP, backup.schedule(), "--keep", backup.keep().toString());
+        cluster, JobPod.Purpose.BACKUP, backup.schedule(), options.toArray(String[]::new));
   }
 
   /** For a cluster with {@code spec.backup.incrementSchedule}. */

@@ -16,6 +16,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @EnableKubernetesMockClient(https = false, crud = true)
 class KeyspaceReconcilerTest {
@@ -44,6 +46,17 @@ class KeyspaceReconcilerTest {
   void refusedResourceDropsNothing() throws Exception {
     assertEquals("Refused", cluster.apply("orders", REFUSED).at("/conditions/0/reason").asText());
     assertDeletionKeeps("orders");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0h, is deleted with its data", "2d, restores it within 2d"})
+  void resourceChoosesHowLongItsDroppedDataStays(String time, String event) throws Exception {
+    cluster.apply("orders", DELETE + ", keepDropped: " + time);
+
+    assertTrue(cluster.delete("orders"));
+
+    assertTrue(cluster.lastQuery().contains("keep=" + time), cluster.lastQuery());
+    assertTrue(cluster.events("KeyspaceDropped").getFirst().endsWith(event));
   }
 
   @Test

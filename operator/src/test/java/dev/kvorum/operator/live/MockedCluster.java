@@ -45,6 +45,7 @@ public final class MockedCluster<S, R extends CustomResource<?, S>> implements A
   private final Reconciler<R> reconciler;
   private final HttpServer server;
   private final FakeNodes nodes = new FakeNodes(Optional::empty);
+  private volatile String lastQuery = "";
   private volatile Optional<Answer> proxyAnswer = Optional.empty();
 
   public MockedCluster(
@@ -137,6 +138,11 @@ public final class MockedCluster<S, R extends CustomResource<?, S>> implements A
     return ask("GET", path, "").has("name");
   }
 
+  /** Of the operator's last request to the node. */
+  public String lastQuery() {
+    return lastQuery;
+  }
+
   /** From now on a proxy answers in the node's place. */
   public void intercept(int status) {
     proxyAnswer = Optional.of(new Answer(status, "{}"));
@@ -166,6 +172,7 @@ public final class MockedCluster<S, R extends CustomResource<?, S>> implements A
 
   private void serve(HttpExchange exchange) throws IOException {
     try (exchange) {
+      lastQuery = Objects.requireNonNullElse(exchange.getRequestURI().getQuery(), "");
       byte[] request = exchange.getRequestBody().readAllBytes();
       Answer answer =
           proxyAnswer.isPresent()

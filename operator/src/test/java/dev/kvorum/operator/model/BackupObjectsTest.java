@@ -54,6 +54,15 @@ class BackupObjectsTest {
   }
 
   @Test
+  void jobIsToldHowLongLastCopiesStay() {
+    PodSpec pod = template("backup: {keepDropped: 30d, target: {url: 's3://b'}}").getSpec();
+
+    assertEquals(
+        "backup create --to s3://b --keep 14 --keep-dropped 30d",
+        String.join(" ", pod.getContainers().getFirst().getArgs()));
+  }
+
+  @Test
   void onlyAClaimGetsAContainerThatRunsAsRoot() {
     String chown = "storage: {size: 1Gi, chown: true}, backup: {target: {%s}}";
     assertEquals(1, template(chown.formatted("claimName: c")).getSpec().getInitContainers().size());

@@ -58,7 +58,13 @@ public final class KeyspaceRequests {
 
   /** Makes a keyspace, and waits for a moment until it serves. */
   public AdminRequestOutcome create(String name, Plan plan) {
-    return create(name, plan, state -> KeyspaceValidation.nameTaken(state, name), create -> create)
+    return create(
+            name,
+            plan,
+            state ->
+                KeyspaceValidation.nameTaken(state, name)
+                    .or(() -> KeyspaceValidation.withoutReserve(state, name, plan.shards())),
+            create -> create)
         .outcome();
   }
 

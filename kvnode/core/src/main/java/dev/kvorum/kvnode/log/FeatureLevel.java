@@ -167,6 +167,9 @@ public final class FeatureLevel {
   /** A shard keeps one fence for all nodes that have left. */
   public static final int COMMON_FENCES = 6;
 
+  /** Restores have places for keyspaces and shards that dropped keyspaces can't fill. */
+  public static final int RESTORE_RESERVE = 6;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 6;
 

@@ -82,17 +82,19 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
 
     @Override
     public ClusterState applyUnversioned(ClusterState before) {
-      return before.isFree(name) && fitsInto(before)
+      return before.isFree(name)
+              && fitsInto(before)
+              && KeyspaceLimits.create(before, name, shards.size()).isEmpty()
           ? create(before, UnaryOperator.identity())
           : before;
     }
 
-    /** Whether the cluster has the room and the nodes for it. */
+    /** Whether the cluster has the room and the nodes for it, with the reserve for restores. */
     boolean fitsInto(ClusterState state) {
       return Keyspace.isName(name)
           && !shards.isEmpty()
           && shards.size() <= ClusterState.SHARDS_MAX
-          && KeyspaceLimits.create(state, name, shards.size()).isEmpty()
+          && KeyspaceLimits.restore(state, name, shards.size()).isEmpty()
           && shards.stream().map(shard -> shard.nodes().size()).distinct().count() == 1
           && shards.stream().allMatch(shard -> shard.areUsableIn(state));
     }

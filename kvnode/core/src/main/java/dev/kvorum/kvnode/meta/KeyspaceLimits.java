@@ -12,26 +12,37 @@ import java.util.stream.Collectors;
  * Commands check this when they are applied, so it depends on nothing but the state.
  *
  * <p>From feature level 3 on, dropped keyspaces count only towards higher limits, and a keyspace
- * and the one that is to replace it count as one.
+ * and the one that is to replace it count as one. From level 6 on, restores may exceed the higher
+ * limits by all that a cluster can have in use.
  */
 final class KeyspaceLimits {
   static final int KEYSPACES_MAX = 64;
   static final int SHARDS_MAX = 512;
-  static final int WITH_DROPPED_KEYSPACES_MAX = 256;
-  static final int WITH_DROPPED_SHARDS_MAX = 1024;
+  private static final Limit WITH_DROPPED = new Limit(256, 1024);
+  private static final Limit WITH_RESTORES =
+      new Limit(WITH_DROPPED.keyspaces() + KEYSPACES_MAX, WITH_DROPPED.shards() + SHARDS_MAX);
+
+  private record Limit(int keyspaces, int shards) {}
 
   private KeyspaceLimits() {}
 
-  /** Refuses one more keyspace; it may be one that is to replace another. */
+  /** Refuses one more keyspace that is not restored. */
   static Optional<RequestRefusal> create(ClusterState state, String name, int shards) {
-    return inUse(state, name, shards).or(() -> withDropped(state, 1, shards));
+    return inUse(state, name, shards).or(() -> withDropped(state, 1, shards, usual(state)));
+  }
+
+  /** Refuses one more keyspace even for a restore; it may be one that is to replace another. */
+  static Optional<RequestRefusal> restore(ClusterState state, String name, int shards) {
+    Limit limit = state.level() >= FeatureLevel.RESTORE_RESERVE ? WITH_RESTORES : usual(state);
+    return inUse(state, name, shards).or(() -> withDropped(state, 1, shards, limit));
   }
 
   static Optional<RequestRefusal> reshard(ClusterState state, Keyspace keyspace, int shards) {
     int added = shards - keyspace.shardsWanted();
     return added <= 0 && countsDroppedApart(state)
         ? Optional.empty()
-        : inUse(state, keyspace.plainName(), shards).or(() -> withDropped(state, 0, added));
+        : inUse(state, keyspace.plainName(), shards)
+            .or(() -> withDropped(state, 0, added, usual(state)));
   }
 
   static Optional<RequestRefusal> undrop(ClusterState state, Keyspace keyspace) {
@@ -61,22 +72,23 @@ final class KeyspaceLimits {
   }
 
   private static Optional<RequestRefusal> withDropped(
-      ClusterState state, int addedKeyspaces, int addedShards) {
-    boolean isApart = countsDroppedApart(state);
-    int keyspacesMax = isApart ? WITH_DROPPED_KEYSPACES_MAX : KEYSPACES_MAX;
-    int shardsMax = isApart ? WITH_DROPPED_SHARDS_MAX : SHARDS_MAX;
+      ClusterState state, int addedKeyspaces, int addedShards, Limit limit) {
     int keyspaces = state.keyspaces().size() + addedKeyspaces;
     int shards = state.keyspaces().stream().mapToInt(Keyspace::shardsWanted).sum() + addedShards;
-    return keyspaces <= keyspacesMax && shards <= shardsMax
+    return (addedKeyspaces == 0 || keyspaces <= limit.keyspaces()) && shards <= limit.shards()
         ? Optional.empty()
         : refuseAsConflict(
             "with dropped ones, that makes %d keyspaces and %d shards, and a cluster may have %d and %d: %s"
                 .formatted(
                     keyspaces,
                     shards,
-                    keyspacesMax,
-                    shardsMax,
+                    limit.keyspaces(),
+                    limit.shards(),
                     KeyspaceValidation.deletionAdvice(state)));
+  }
+
+  private static Limit usual(ClusterState state) {
+    return countsDroppedApart(state) ? WITH_DROPPED : new Limit(KEYSPACES_MAX, SHARDS_MAX);
   }
 
   /** Whether only its data is kept, and nobody has asked to bring it back. */

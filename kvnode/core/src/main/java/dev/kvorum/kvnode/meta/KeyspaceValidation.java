@@ -15,7 +15,8 @@ public final class KeyspaceValidation {
   private KeyspaceValidation() {}
 
   /**
-   * Whether the cluster has the room and the nodes for another keyspace.
+   * Whether the cluster has the room and the nodes for another keyspace, with the reserve for
+   * restores.
    *
    * @param usableNodes that can take replicas now
    */
@@ -23,8 +24,14 @@ public final class KeyspaceValidation {
       ClusterState state, String name, int shards, int replicationFactor, int usableNodes) {
     return odd(replicationFactor)
         .or(() -> shards(shards))
-        .or(() -> KeyspaceLimits.create(state, name, shards))
+        .or(() -> KeyspaceLimits.restore(state, name, shards))
         .or(() -> nodes(replicationFactor, usableNodes));
+  }
+
+  /** Keeps a keyspace that is not restored out of the reserve for restores. */
+  public static Optional<RequestRefusal> withoutReserve(
+      ClusterState state, String name, int shards) {
+    return shards(shards).or(() -> KeyspaceLimits.create(state, name, shards));
   }
 
   /** Replicas of meta also check this when they apply the command, so all versions must agree. */

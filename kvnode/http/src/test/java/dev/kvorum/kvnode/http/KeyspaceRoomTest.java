@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Requests for more than the nodes or the map hold are refused. */
 class KeyspaceRoomTest {
@@ -97,6 +100,25 @@ class KeyspaceRoomTest {
     assertShards(409, "'kv keyspaces drop 1 --keep 0h'", "d", 256);
     assertAnswer(200, "", "POST /admin/keyspaces/1/undrop", "");
     assertAnswer(409, "may have 512 shards", "POST /admin/keyspaces/2/undrop", "");
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"255, 1", "4, 255"})
+  void droppedKeyspacesLeaveRoomForRestoresFromLevelSixOn(int dropped, int shards)
+      throws IOException {
+    useLevel(FeatureLevel.RESTORE_RESERVE - 1);
+    for (int i = 0; i < dropped; i++) {
+      assertShards(201, "", "k" + i, shards);
+      drop("k" + i);
+    }
+    String restore = RESTORE.formatted("default", shards);
+    assertAnswer(409, "may have 256 and 1024", "POST /admin/restores", restore);
+
+    useLevel(FeatureLevel.RESTORE_RESERVE);
+
+    assertShards(409, "may have 256 and 1024", "more", shards);
+    assertAnswer(201, "", "POST /admin/restores", restore);
   }
 
   private void useLevel(int level) {

@@ -46,7 +46,7 @@ class S3TargetTest {
       new FixedCut(FixedCut.CLUSTER, FixedCut.AT - 5_000, "default", rows, RowChecksum.ZERO)
           .backUp(repository);
       Manifest newest = FixedCut.of(rows).backUp(repository);
-      repository.keep(1, newest, FixedCut.SILENT);
+      repository.keep(1, Optional.empty(), newest, FixedCut.SILENT);
       for (int i = 0; i < 10; i++) { // so that listings meet each fault
         assertEquals(1, Points.backups(repository).size());
       }

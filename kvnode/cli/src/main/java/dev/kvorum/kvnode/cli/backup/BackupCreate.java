@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.backup.CutSource;
 import dev.kvorum.kvnode.cli.admin.AdminTarget;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.Durations;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.meta.Keyspace;
@@ -59,6 +60,14 @@ final class BackupCreate implements Callable<Integer> {
   private Optional<Integer> keep = Optional.empty();
 
   @Option(
+      names = "--keep-dropped",
+      paramLabel = "TIME",
+      converter = Durations.class,
+      description =
+          "With --keep: delete the last copy of a dropped or replaced keyspace once it is this much older than all N backups, as 30d. Default: never.")
+  private Optional<Duration> keepDropped = Optional.empty();
+
+  @Option(
       names = "--incremental",
       description =
           "Only what has changed since the last backup or increment there; a full backup if there is none. Keyspaces need --history-keeps renewals.")
@@ -86,6 +95,10 @@ final class BackupCreate implements Callable<Integer> {
     if (keep.filter(count -> count < 1).isPresent()) {
       throw CommandFailedException.usage(
           "--keep takes 1 or more", "Without it no backup is deleted.");
+    }
+    if (keepDropped.isPresent() && keep.isEmpty()) {
+      throw CommandFailedException.usage(
+          "--keep-dropped needs --keep", "Without --keep no backup is deleted.");
     }
     if (keep.isPresent() && isIncremental) {
       throw CommandFailedException.usage(
@@ -134,7 +147,7 @@ final class BackupCreate implements Callable<Integer> {
     var warnings = new BackupWarnings(commandEnvironment.err());
     try {
       if (keep.isPresent()) {
-        repository.keep(keep.get(), made, commandEnvironment.err());
+        repository.keep(keep.get(), keepDropped, made, commandEnvironment.err());
       }
     } catch (IOException | UncheckedIOException e) {
       warnings.accept("--keep has not deleted the older backups: " + BackupFailures.describe(e));

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -110,8 +111,10 @@ record BackupRepository(
   }
 
   /** Applies {@link Retention}, and deletes the notes of damage that is gone. */
-  void keep(int count, Manifest newest, PrintStream err) throws IOException {
-    for (List<BackupName> names : new Retention(catalog(), newest, err::println).beyond(count)) {
+  void keep(int count, Optional<Duration> keepDropped, Manifest newest, PrintStream err)
+      throws IOException {
+    for (List<BackupName> names :
+        new Retention(catalog(), newest, keepDropped, err::println).beyond(count)) {
       String what =
           names.getLast().describe()
               + (names.size() > 1 ? " and %d increments".formatted(names.size() - 1) : "");

@@ -21,6 +21,7 @@ final class Retention {
 
   private final Catalog catalog;
   private final Manifest newest;
+  private final Optional<Duration> keepDropped;
   private final Consumer<String> say;
 
   /** By the id of a keyspace, that of the newest verified backup that has it and stays. */
@@ -29,8 +30,13 @@ final class Retention {
   /**
    * @param newest was verified just now. It stays, and so do later ones: otherwise two runs at the
    *     same time could delete each other's backup
+   * @param keepDropped how much older than the oldest kept backup the last copy of a keyspace may
+   *     be. Counting from the newest backup would let one run with a wrong date delete all last
+   *     copies
    */
-  Retention(Catalog catalog, Manifest newest, Consumer<String> say) {
+  Retention(
+      Catalog catalog, Manifest newest, Optional<Duration> keepDropped, Consumer<String> say) {
+    this.keepDropped = keepDropped;
     this.catalog = catalog;
     this.newest = newest;
     this.say = say;
@@ -112,14 +118,19 @@ final class Retention {
           "its %s is newer than backup %s".formatted(increments.getFirst().describe(), oldestKept));
     }
     Stream<String> inIncrements =
-        catalog.points(increments).flatMap(each -> lastCopyIn(each, backup).stream());
-    return lastCopyIn(backup, backup).or(inIncrements::findFirst);
+        catalog.points(increments).flatMap(each -> lastCopyIn(each, backup, oldestKept).stream());
+    return lastCopyIn(backup, backup, oldestKept).or(inIncrements::findFirst);
   }
 
   /** Also in a damaged point, where some keyspaces may be whole. Changes alone are no copy. */
-  private Optional<String> lastCopyIn(RestorePoint point, RestorePoint backup) {
+  private Optional<String> lastCopyIn(RestorePoint point, RestorePoint backup, String oldestKept) {
     if (point.readable().isEmpty()) {
       return point.problem().filter(_ -> point.needsAnotherKey()).map(Exception::getMessage);
+    }
+    if (keepDropped
+        .filter(time -> point.name().isBefore(BackupName.time(oldestKept).minus(time)))
+        .isPresent()) {
+      return Optional.empty();
     }
     return point.manifest().keyspaces().stream()
         .filter(each -> each.chain().isWhole() || backup.readable().isPresent())

@@ -127,7 +127,8 @@ class BackupLinksTest {
 
   private String keepOnly(Manifest newest) throws IOException {
     var said = new ByteArrayOutputStream();
-    repository.keep(1, newest, new PrintStream(said, true, StandardCharsets.UTF_8));
+    repository.keep(
+        1, Optional.empty(), newest, new PrintStream(said, true, StandardCharsets.UTF_8));
     return said.toString(StandardCharsets.UTF_8);
   }
 

@@ -103,7 +103,7 @@ class IncrementFilesTest {
     Manifest next = cut(60, List.of()).backUp(repository);
     Points.delete(repository, points.getFirst().id());
 
-    repository.keep(5, next, FixedCut.SILENT);
+    repository.keep(5, Optional.empty(), next, FixedCut.SILENT);
 
     assertEquals(1, Points.all(repository).size());
   }
@@ -234,7 +234,8 @@ class IncrementFilesTest {
     }
     target.changesLeft = Integer.MAX_VALUE;
 
-    repository.keep(2, cut(25 * 60, List.of()).backUp(repository), FixedCut.SILENT);
+    repository.keep(
+        2, Optional.empty(), cut(25 * 60, List.of()).backUp(repository), FixedCut.SILENT);
     assertEquals(
         List.of(),
         repository.catalog().unfinishedIncrements(FixedCut.CLUSTER, "", BackupTarget.END));
@@ -333,10 +334,10 @@ class IncrementFilesTest {
     writeChain();
     Manifest next = cut(10, List.of()).backUp(repository);
 
-    repository.keep(2, next, FixedCut.SILENT);
+    repository.keep(2, Optional.empty(), next, FixedCut.SILENT);
     assertEquals(4, Points.all(repository).size());
 
-    repository.keep(1, next, FixedCut.SILENT);
+    repository.keep(1, Optional.empty(), next, FixedCut.SILENT);
     assertEquals(
         List.of(),
         target.files.keySet().stream().filter(path -> !path.contains(next.id())).toList());

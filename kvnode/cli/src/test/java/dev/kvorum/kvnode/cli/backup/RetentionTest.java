@@ -10,6 +10,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,12 +98,35 @@ class RetentionTest {
     keep(1, backUpAll(3, "default=0"));
     Manifest newest = backUpAll(4, "default=0");
     var said = new ByteArrayOutputStream();
-    repository.keep(1, newest, new PrintStream(said));
+    repository.keep(1, Optional.empty(), newest, new PrintStream(said));
     assertEquals(ids(lastWithOrders, newest), ids());
     assertTrue(
         said.toString()
             .contains(lastWithOrders.id() + ": no later backup has keyspace orders with id 1"),
         said::toString);
+  }
+
+  @Test
+  void lastCopiesOfShortLivedKeyspacesGoAfterTheChosenTime() throws Exception {
+    List<Manifest> nights = new ArrayList<>();
+    for (int night = 1; night <= 12; night++) {
+      nights.add(backUpAll(24 * night, "default=0", "ci=" + night));
+      repository.keep(2, Optional.of(Duration.ofDays(3)), nights.getLast(), FixedCut.SILENT);
+
+      assertEquals(
+          ids(nights.subList(Math.max(0, night - 5), night).toArray(Manifest[]::new)), ids());
+    }
+  }
+
+  @Test
+  void oneBackupWithADateFarAheadEndsNoLastCopy() throws Exception {
+    Manifest lastWithOrders = backUpAll(0, "default=0", "orders=1");
+    Manifest next = backUpAll(24, "default=0");
+    Manifest ahead = backUpAll(24 * 365, "default=0");
+
+    repository.keep(2, Optional.of(Duration.ofDays(3)), ahead, FixedCut.SILENT);
+
+    assertEquals(ids(lastWithOrders, next, ahead), ids());
   }
 
   @Test
@@ -206,7 +231,7 @@ class RetentionTest {
   }
 
   private void keep(int count, Manifest newest) throws IOException {
-    repository.keep(count, newest, FixedCut.SILENT);
+    repository.keep(count, Optional.empty(), newest, FixedCut.SILENT);
   }
 
   private Manifest backUp(long hour) throws Exception {

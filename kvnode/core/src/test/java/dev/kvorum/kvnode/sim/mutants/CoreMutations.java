@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.sim.mutants;
 import static java.lang.constant.ConstantDescs.CD_long;
 import static java.lang.constant.ConstantDescs.CD_void;
 
+import java.lang.classfile.CodeBuilder;
 import java.lang.constant.MethodTypeDesc;
 
 /** The longer changes of the {@link Mutant}s that break Raft, the log and reads. */
@@ -127,5 +128,53 @@ final class CoreMutations {
           "shard.machine.ShardState.serves",
           "servesThoughFrozen")
     };
+  }
+
+  static Mutation checksTheRangeBeforeTheLogOnly() {
+    return Mutation.skips(
+        "shard.machine.KeyValueMachine",
+        "serves",
+        "shard.machine.ShardState.serves",
+        CodeBuilder::iconst_1);
+  }
+
+  static Mutation readsWhatMovedAway() {
+    return Mutation.skips(
+        "shard.machine.EngineReader",
+        "find",
+        "shard.machine.ShardState.serves",
+        CodeBuilder::iconst_1);
+  }
+
+  static Mutation leavesTheDedupeTableWithTheParent() {
+    return Mutation.replaces(
+        "shard.machine.ChildOrigin",
+        "copy",
+        "shard.machine.EngineKeys.forEach",
+        (code, _) -> code.pop2().pop());
+  }
+
+  static Mutation keepsItsVersionsAtAnAbsorb() {
+    return Mutation.redirects(
+        "shard.machine.KeyValueMachine",
+        "takeOver",
+        "shard.machine.Counters.absorbing",
+        "withOwnVersion");
+  }
+
+  static Mutation restartsVersionsInAChild() {
+    return Mutation.redirects(
+        "shard.machine.ChildOrigin",
+        "firstBatch",
+        "shard.machine.Counters.encode",
+        "withoutVersion");
+  }
+
+  static Mutation carriesACopyAcrossEpochs() {
+    return Mutation.replaces(
+        "shard.machine.RegisterMachine",
+        "apply",
+        "shard.machine.RegisterCommand.decode",
+        BrokenCalls::copyInAnyEpoch);
   }
 }

@@ -138,21 +138,10 @@ public enum Mutant {
 
   /** A write is applied though its key has moved away since it was proposed (safety rule 19). */
   CHECKS_THE_RANGE_BEFORE_THE_LOG_ONLY(
-      Scenario.Kind.RESHAPED,
-      Mutation.skips(
-          "shard.machine.KeyValueMachine",
-          "serves",
-          "shard.machine.ShardState.serves",
-          CodeBuilder::iconst_1)),
+      Scenario.Kind.RESHAPED, CoreMutations.checksTheRangeBeforeTheLogOnly()),
 
   /** A replica answers reads of keys that have moved to another shard (safety rule 19). */
-  READS_WHAT_MOVED_AWAY(
-      Scenario.Kind.RESHAPED,
-      Mutation.skips(
-          "shard.machine.EngineReader",
-          "find",
-          "shard.machine.ShardState.serves",
-          CodeBuilder::iconst_1)),
+  READS_WHAT_MOVED_AWAY(Scenario.Kind.RESHAPED, CoreMutations.readsWhatMovedAway()),
 
   /** The donor of a merge serves its keys though it is frozen (safety rule 21). */
   SERVES_THOUGH_FROZEN(Scenario.Kind.RESHAPED, CoreMutations.servesThoughFrozen()),
@@ -183,12 +172,7 @@ public enum Mutant {
 
   /** The child of a split doesn't get the idempotency keys (safety rules 20 and 25). */
   LEAVES_THE_DEDUPE_TABLE_WITH_THE_PARENT(
-      Scenario.Kind.RESHAPED,
-      Mutation.replaces(
-          "shard.machine.ChildOrigin",
-          "copy",
-          "shard.machine.EngineKeys.forEach",
-          (code, _) -> code.pop2().pop())),
+      Scenario.Kind.RESHAPED, CoreMutations.leavesTheDedupeTableWithTheParent()),
 
   /** The receiver of a merge doesn't get the donor's idempotency keys (safety rules 21 and 25). */
   LEAVES_THE_DEDUPE_TABLE_WITH_THE_DONOR(
@@ -198,21 +182,10 @@ public enum Mutant {
 
   /** The receiver of a merge ignores the donor's versions (safety rule 22). */
   KEEPS_ITS_VERSIONS_AT_AN_ABSORB(
-      Scenario.Kind.RESHAPED,
-      Mutation.redirects(
-          "shard.machine.KeyValueMachine",
-          "takeOver",
-          "shard.machine.Counters.absorbing",
-          "withOwnVersion")),
+      Scenario.Kind.RESHAPED, CoreMutations.keepsItsVersionsAtAnAbsorb()),
 
   /** The child of a split counts its versions from 0 (safety rule 22). */
-  RESTARTS_VERSIONS_IN_A_CHILD(
-      Scenario.Kind.RESHAPED,
-      Mutation.redirects(
-          "shard.machine.ChildOrigin",
-          "firstBatch",
-          "shard.machine.Counters.encode",
-          "withoutVersion")),
+  RESTARTS_VERSIONS_IN_A_CHILD(Scenario.Kind.RESHAPED, CoreMutations.restartsVersionsInAChild()),
 
   /** A shard carries out a step again though its epoch has passed (safety rule 16). */
   TAKES_A_STEP_OF_AN_OLD_EPOCH(
@@ -295,10 +268,7 @@ public enum Mutant {
   INDEXES_ONLY_WHERE_IT_ASKS(CoreMutations.indexesOnlyWhereItAsks()),
 
   /** A shard removes expired keys of another one, which still copies them from here. */
-  EXPIRES_FOREIGN_HASHES(
-      Scenario.Kind.RESHAPED,
-      Mutation.skips(
-          "shard.machine.ExpiryIndex", "expire", "meta.HashRange.contains", CodeBuilder::iconst_1)),
+  EXPIRES_FOREIGN_HASHES(Scenario.Kind.RESHAPED, TimeMutations.expiresForeignHashes()),
 
   /** A replica that joins a group begins it anew (safety rule A3). */
   FOUNDS_A_LATE_REPLICA(
@@ -311,59 +281,29 @@ public enum Mutant {
   FREES_A_NAME_BEFORE_CLOSING(Mutation.returns("meta.KeyspaceStep$FreeName", "isClosed", true)),
 
   /** A dropped keyspace ages by the date (safety rule A4). */
-  PURGES_BY_THE_WALL_CLOCK(
-      Mutation.replaces(
-          "control.OperationCoordinator",
-          "observe",
-          "control.DroppedKeyspaceTimer.over",
-          BrokenCalls::withWallClock)),
+  PURGES_BY_THE_WALL_CLOCK(TimeMutations.purgesByTheWallClock()),
 
   /** A reader judges the deadline of an old row by a new stamp (safety rule A6). */
-  READS_THE_STAMP_AFTER_THE_ENGINE(
-      Mutation.replaces(
-          "shard.machine.EngineReader", "find", "engine.Engine.get", BrokenCalls::withLateStamp)),
+  READS_THE_STAMP_AFTER_THE_ENGINE(TimeMutations.readsTheStampAfterTheEngine()),
 
   /** A shard's time runs on while it has no leader (safety rule A9). */
-  COUNTS_LEADERLESS_TIME(
-      Mutation.skips(
-          "shard.replica.Proposals",
-          "openShard",
-          "raft.RaftCore.leaderlessNanos",
-          CodeBuilder::lconst_0)),
+  COUNTS_LEADERLESS_TIME(TimeMutations.countsLeaderlessTime()),
 
   /** A read doesn't wait until an outage is counted (safety rule A25). */
   READS_BEFORE_THE_GAP_COUNTS(
       Mutation.returns("shard.replica.DateSchedule", "mayHaveOverdueKeys", false)),
 
   /** A gap also counts against the keys that were written after it (safety rule A25). */
-  SHORTENS_LATER_KEYS(
-      Mutation.skips(
-          "shard.machine.ShardTime",
-          "set",
-          "shard.machine.VersionedValues.setStampsDeadlines",
-          _ -> {})),
+  SHORTENS_LATER_KEYS(TimeMutations.shortensLaterKeys()),
 
   /** A jump of the date under running nodes counts as an outage (safety rule A25). */
-  COUNTS_A_JUMP(
-      Mutation.skips(
-          "shard.machine.TimeGap",
-          "measured",
-          "shard.machine.AgreedDate$Jumps.forwardSince",
-          CodeBuilder::lconst_0)),
+  COUNTS_A_JUMP(TimeMutations.countsAJump()),
 
   /** An increment after a merge lacks the keys whose deadlines were shifted (safety rule H8). */
-  SKIPS_SHIFTED_DEADLINES(
-      Scenario.Kind.RECORDED,
-      Mutation.skips(
-          "shard.machine.IncrementRows",
-          "after",
-          "shard.machine.TimeState.shiftedVersion",
-          CodeBuilder::lconst_0)),
+  SKIPS_SHIFTED_DEADLINES(Scenario.Kind.RECORDED, TimeMutations.skipsShiftedDeadlines()),
 
   /** The holder of a lock counts its time from the answer (safety rule A15). */
-  COUNTS_A_LOCK_FROM_THE_ANSWER(
-      new Mutation(
-          "client.lock.LeaseTimer", "granted", new Mutation.Change.Body(BrokenCalls::grantedNow))),
+  COUNTS_A_LOCK_FROM_THE_ANSWER(TimeMutations.countsALockFromTheAnswer()),
 
   /** A cursor counts though the history no longer has what follows it (safety rule A13). */
   TRIMS_WITHOUT_WATERMARK(
@@ -427,13 +367,7 @@ public enum Mutant {
           "shard.leaderless.VersionClock", "<init>", "meta.MetaFile.read", BrokenCalls::nothing)),
 
   /** A copy that was sent in one epoch is taken in a later one (rule L10). */
-  CARRIES_A_COPY_ACROSS_EPOCHS(
-      Scenario.Kind.LEADERLESS,
-      Mutation.replaces(
-          "shard.machine.RegisterMachine",
-          "apply",
-          "shard.machine.RegisterCommand.decode",
-          BrokenCalls::copyInAnyEpoch)),
+  CARRIES_A_COPY_ACROSS_EPOCHS(Scenario.Kind.LEADERLESS, CoreMutations.carriesACopyAcrossEpochs()),
 
   /** A leader confirms a hold without asking a majority (rule B1). */
   CONFIRMS_WITHOUT_A_ROUND(Scenario.Kind.BACKED_UP, BackupMutations.withoutRound()),

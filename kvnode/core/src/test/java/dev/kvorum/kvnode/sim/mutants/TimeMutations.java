@@ -1,0 +1,64 @@
+package dev.kvorum.kvnode.sim.mutants;
+
+import java.lang.classfile.CodeBuilder;
+
+/** The changes of the {@link Mutant}s that get time, dates or deadlines wrong. */
+final class TimeMutations {
+
+  private TimeMutations() {}
+
+  static Mutation expiresForeignHashes() {
+    return Mutation.skips(
+        "shard.machine.ExpiryIndex", "expire", "meta.HashRange.contains", CodeBuilder::iconst_1);
+  }
+
+  static Mutation purgesByTheWallClock() {
+    return Mutation.replaces(
+        "control.OperationCoordinator",
+        "observe",
+        "control.DroppedKeyspaceTimer.over",
+        BrokenCalls::withWallClock);
+  }
+
+  static Mutation readsTheStampAfterTheEngine() {
+    return Mutation.replaces(
+        "shard.machine.EngineReader", "find", "engine.Engine.get", BrokenCalls::withLateStamp);
+  }
+
+  static Mutation countsLeaderlessTime() {
+    return Mutation.skips(
+        "shard.replica.Proposals",
+        "openShard",
+        "raft.RaftCore.leaderlessNanos",
+        CodeBuilder::lconst_0);
+  }
+
+  static Mutation shortensLaterKeys() {
+    return Mutation.skips(
+        "shard.machine.ShardTime",
+        "set",
+        "shard.machine.VersionedValues.setStampsDeadlines",
+        _ -> {});
+  }
+
+  static Mutation countsAJump() {
+    return Mutation.skips(
+        "shard.machine.TimeGap",
+        "measured",
+        "shard.machine.AgreedDate$Jumps.forwardSince",
+        CodeBuilder::lconst_0);
+  }
+
+  static Mutation skipsShiftedDeadlines() {
+    return Mutation.skips(
+        "shard.machine.IncrementRows",
+        "after",
+        "shard.machine.TimeState.shiftedVersion",
+        CodeBuilder::lconst_0);
+  }
+
+  static Mutation countsALockFromTheAnswer() {
+    return new Mutation(
+        "client.lock.LeaseTimer", "granted", new Mutation.Change.Body(BrokenCalls::grantedNow));
+  }
+}

@@ -48,8 +48,8 @@ public final class IncrementChain {
   }
 
   /**
-   * A shard's time stands still in an outage, so a deadline counts from the newest point (safety
-   * rule H8). Empty if it has passed by then.
+   * A shard's time may stand still, so a deadline counts from the newest point (safety rule H8).
+   * Empty if it has passed by then.
    */
   private Optional<BackupRow> atNewest(BackupRow row, NavigableMap<Long, CutShard> shards) {
     if (row.expiresAtMillis() == StoredValue.NEVER) {

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.health;
 
 import dev.kvorum.kvnode.shard.machine.AgreedDate;
+import dev.kvorum.kvnode.shard.machine.DateJumps;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,7 +41,7 @@ public final class ClusterClock implements Clock {
   private final Map<Long, Sample> samples = new HashMap<>();
   private volatile Estimate estimate;
 
-  /** Since when the majority has had an earlier date than the one that this node counts on. */
+  /** Since when the majority has had an earlier date than the one that this node expects. */
   private OptionalLong wentBackNanos = OptionalLong.empty();
 
   private record Sample(long offsetMillis, long freshUntilNanos) {}
@@ -49,7 +50,7 @@ public final class ClusterClock implements Clock {
    * @param wasAgreed false for a guess, before any agreed date is known
    */
   private record Estimate(
-      long offsetMillis, boolean wasAgreed, long agreedUntilNanos, AgreedDate.Jumps jumps) {}
+      long offsetMillis, boolean wasAgreed, long agreedUntilNanos, DateJumps jumps) {}
 
   public ClusterClock(Clock own, long self, Duration outageLimit) {
     this.own = own;
@@ -58,7 +59,7 @@ public final class ClusterClock implements Clock {
     estimate = guess(ownOffsetMillis());
   }
 
-  /** A clock without a battery, or with a damaged one, usually has a date that is not. */
+  /** A clock whose battery is empty or that is damaged usually has a date outside these years. */
   public static boolean isPlausible(long dateMillis) {
     return PLAUSIBLE_FROM <= dateMillis && dateMillis < PLAUSIBLE_TO;
   }
@@ -106,8 +107,8 @@ public final class ClusterClock implements Clock {
 
   /**
    * Another node has answered a ping. A node that has just started takes over the date that the
-   * other has counted on. Otherwise it would take a jump that the running nodes have seen for time
-   * in which the cluster was off.
+   * other expects. Otherwise it would take a jump that the running nodes have seen for time in
+   * which the cluster was off.
    */
   public synchronized void heard(long node, DateReport report, long askedNanos) {
     long roundTripMillis = millisOf(nanos() - askedNanos);
@@ -116,8 +117,8 @@ public final class ClusterClock implements Clock {
     }
     long answeredMillis = millisOf(askedNanos) + roundTripMillis / 2;
     samples.put(node, new Sample(report.ownMillis() - answeredMillis, askedNanos + FRESH_NANOS));
-    if (!estimate.wasAgreed() && report.countedMillis().isPresent()) {
-      long offset = report.countedMillis().getAsLong() - answeredMillis;
+    if (!estimate.wasAgreed() && report.expectedMillis().isPresent()) {
+      long offset = report.expectedMillis().getAsLong() - answeredMillis;
       estimate = new Estimate(offset, true, askedNanos, report.jumps());
     }
   }
@@ -145,7 +146,7 @@ public final class ClusterClock implements Clock {
     wentBackNanos = OptionalLong.empty();
     estimate =
         estimate.wasAgreed()
-            ? countedOn(now)
+            ? unconfirmed(now)
             : guess(plausible.isEmpty() ? ownOffsetMillis() : medianOffset(plausible));
   }
 
@@ -177,14 +178,14 @@ public final class ClusterClock implements Clock {
     long change = estimate.wasAgreed() ? offset - estimate.offsetMillis() : 0;
     if (change < -TOLERANCE_MILLIS && now - wentBackNanos.orElse(now) <= FRESH_NANOS) {
       wentBackNanos = OptionalLong.of(wentBackNanos.orElse(now));
-      estimate = countedOn(now);
+      estimate = unconfirmed(now);
       return;
     }
     wentBackNanos = OptionalLong.empty();
     long date = millisOf(now) + offset;
-    AgreedDate.Jumps jumps =
+    DateJumps jumps =
         Math.abs(change) > TOLERANCE_MILLIS
-            ? estimate.jumps().plus(date - change, date)
+            ? estimate.jumps().plus(date, change)
             : estimate.jumps();
     long[] freshFor =
         agreeing.stream().mapToLong(sample -> sample.freshUntilNanos() - now).sorted().toArray();
@@ -196,12 +197,12 @@ public final class ClusterClock implements Clock {
     return sorted.get((sorted.size() - 1) / 2).offsetMillis();
   }
 
-  private Estimate countedOn(long now) {
+  private Estimate unconfirmed(long now) {
     return new Estimate(estimate.offsetMillis(), true, now, estimate.jumps());
   }
 
   private Estimate guess(long offsetMillis) {
-    return new Estimate(offsetMillis, false, nanos(), AgreedDate.Jumps.NONE);
+    return new Estimate(offsetMillis, false, nanos(), DateJumps.NONE);
   }
 
   private long dateBy(Estimate current) {

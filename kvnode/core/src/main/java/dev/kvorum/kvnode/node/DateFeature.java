@@ -2,20 +2,21 @@ package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.shard.machine.AgreedDate;
+import dev.kvorum.kvnode.shard.machine.DateJumps;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.util.Optional;
 
 /**
  * Gives the leaders on this node a turn when they may have to log the date: when a date is agreed,
  * when it has jumped, and when the feature level allows it. A quiet shard may otherwise have no
- * turn for an hour.
+ * turn for many seconds.
  */
 final class DateFeature implements NodeFeature {
 
   private final NodeServices node;
 
   /** Empty while no date can be logged. */
-  private Optional<AgreedDate.Jumps> known = Optional.empty();
+  private Optional<DateJumps> known = Optional.empty();
 
   DateFeature(NodeServices node) {
     this.node = node;
@@ -23,7 +24,7 @@ final class DateFeature implements NodeFeature {
 
   @Override
   public void tick(long now) {
-    Optional<AgreedDate.Jumps> before = known;
+    Optional<DateJumps> before = known;
     known =
         node.map().allows(FeatureLevel.LOGGED_DATES)
             ? node.clock().agreedDate().map(AgreedDate::jumps)

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.shard.machine.AgreedDate;
+import dev.kvorum.kvnode.shard.machine.DateJumps;
 import dev.kvorum.kvnode.shard.replica.FakeClock;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
@@ -34,7 +36,7 @@ class ClusterClockTest {
       random.ints((nodes - 1) / 2, 0, nodes).forEach(node -> errors[node] = error);
       hear(nodes, errors);
       assertEquals(right.wallMillis(), clock.wallMillis());
-      assertEquals(AgreedDate.Jumps.NONE, clock.agreedDate().orElseThrow().jumps());
+      assertEquals(DateJumps.NONE, clock.agreedDate().orElseThrow().jumps());
     }
   }
 
@@ -60,11 +62,32 @@ class ClusterClockTest {
   void aNodeThatStartsAfterAJumpLearnsOfItFromOneThatRuns() {
     own.jumpMillis(DAY);
     var notYetNoticed =
-        new DateReport(
-            own.wallMillis(), OptionalLong.of(right.wallMillis()), AgreedDate.Jumps.NONE);
+        new DateReport(own.wallMillis(), OptionalLong.of(right.wallMillis()), DateJumps.NONE);
     clock.heard(1, notYetNoticed, own.nanos());
     clock.compare(List.of(0L, 1L, 2L));
-    assertEquals(DAY, clock.agreedDate().orElseThrow().jumps().forwardMillis());
+    assertEquals(DAY, clock.agreedDate().orElseThrow().jumps().forwardSince(right.wallMillis()));
+  }
+
+  @Test
+  void noJumpForwardIsForgottenAndOneThatWasTakenBackCancelsNoLaterOutage() {
+    DateJumps takenBack = DateJumps.NONE.plus(465 * DAY, 365 * DAY).plus(101 * DAY, -365 * DAY);
+    assertEquals(3_000, takenBack.plus(200 * DAY, 3_000).forwardSince(199 * DAY));
+
+    var random = new SplittableRandom(1);
+    for (int run = 0; run < 100; run++) {
+      DateJumps jumps = DateJumps.NONE;
+      Map<Long, Long> jumpedSince = new HashMap<>();
+      for (long date = 0; jumpedSince.size() < 20; date += random.nextLong(DAY)) {
+        long by = random.nextLong(-9 * DAY, 9 * DAY);
+        jumpedSince.put(date, 0L);
+        jumpedSince.replaceAll((_, sum) -> sum + by);
+        date += by;
+        jumps = jumps.plus(date, by);
+        for (var logged : jumpedSince.entrySet()) {
+          assertTrue(jumps.forwardSince(logged.getKey()) >= logged.getValue());
+        }
+      }
+    }
   }
 
   @Test
@@ -84,8 +107,7 @@ class ClusterClockTest {
     own.jumpMillis(right.wallMillis() + errors[0] - own.wallMillis());
     for (int node = 1; node < errors.length; node++) {
       var report =
-          new DateReport(
-              right.wallMillis() + errors[node], OptionalLong.empty(), AgreedDate.Jumps.NONE);
+          new DateReport(right.wallMillis() + errors[node], OptionalLong.empty(), DateJumps.NONE);
       clock.heard(node, report, own.nanos());
     }
     clock.compare(LongStream.range(0, nodes).boxed().toList());

@@ -9,9 +9,11 @@ import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import dev.kvorum.kvnode.shard.machine.TimeCommand;
+import dev.kvorum.kvnode.shard.machine.TimeGap;
 import dev.kvorum.kvnode.shard.machine.TimeState;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -26,6 +28,9 @@ final class DateSchedule {
   /** Shorter than the default timeout: a shard serves even if no date is ever agreed. */
   private static final long READ_WAIT_NANOS_MAX = Duration.ofSeconds(2).toNanos();
 
+  /** A step may have waited for a majority, and a shard must not go quiet during its rest. */
+  private static final long REST_NANOS_MAX = Duration.ofMillis(500).toNanos();
+
   private static final StepSize ROWS = new StepSize("rows of a gap", 500, 2);
 
   private final KeyValueMachine machine;
@@ -34,12 +39,15 @@ final class DateSchedule {
   private final Clock clock;
   private Optional<Proposed> latest = Optional.empty();
 
+  /** Empty until the latest entry is seen to be applied. */
+  private OptionalLong restUntilNanos = OptionalLong.empty();
+
   /** The term in which reads have begun to wait; 0 if none has. */
   private long waitTerm;
 
   private long waitUntilNanos;
 
-  private record Proposed(LogPosition position, long dateMillis) {}
+  private record Proposed(LogPosition position, long dateMillis, long atNanos) {}
 
   DateSchedule(KeyValueMachine machine, RaftCore core, ReplicaContext context) {
     this.machine = machine;
@@ -49,19 +57,20 @@ final class DateSchedule {
   }
 
   /** A shard that has logged a date proves the level, even if this node's map is older. */
-  boolean isAllowed() {
+  boolean logsDates() {
     return machine.time().date().isPresent() || map.allows(FeatureLevel.LOGGED_DATES);
   }
 
   /** The deadlines in a backup are dates, so the time of a loading shard has to be the date. */
   boolean approachesDate() {
-    return !isAllowed()
+    return !logsDates()
         || machine.shardState().filter(state -> state.settings().loading()).isPresent();
   }
 
   /** Whether the date has to be logged before a write with this stamp. */
   boolean isOutdated(long stampMillis) {
-    if (!isAllowed() || !machine.shardState().map(ShardState::isServing).orElse(true)) {
+    // A leader that has yet to apply the beginning of its shard has no state, and may serve.
+    if (!logsDates() || !machine.shardState().map(ShardState::isServing).orElse(true)) {
       return false;
     }
     if (isUnderWay()) { // the shard's time may stand still until that entry is applied
@@ -81,7 +90,7 @@ final class DateSchedule {
       return false;
     }
     boolean hasUselessGaps = !time.gaps().isEmpty() && !machine.hasDeadlines();
-    return time.nextToCount().isPresent()
+    return time.nextToCount().isPresent() && hasRested()
         || hasUselessGaps && clock.agreedDate().isPresent()
         || isOutdated(stampMillis.getAsLong());
   }
@@ -91,16 +100,17 @@ final class DateSchedule {
   }
 
   void proposed(LogPosition position) {
-    latest = Optional.of(new Proposed(position, clock.wallMillis()));
+    latest = Optional.of(new Proposed(position, clock.wallMillis(), clock.nanos()));
+    restUntilNanos = OptionalLong.empty();
   }
 
   /** Whether this replica may have keys whose TTL has ended in a gap that is about to count. */
   boolean mayHaveOverdueKeys() {
     TimeState time = machine.time();
-    return machine.nextExpiryMillis() != StoredValue.NEVER
-        && (time.nextToCount().isPresent()
+    return machine.hasDeadlines()
+        && (time.nextToCount().filter(this::reachesADeadline).isPresent()
             || !time.isDatedIn(core.term())
-                && time.mayHavePassed(machine.nextExpiryMillis(), clock.wallMillis()));
+                && time.mayHavePassed(earliestDeadlineMillis(), clock.wallMillis()));
   }
 
   /** Whether reads wait although their read index is applied. */
@@ -114,6 +124,27 @@ final class DateSchedule {
       waitUntilNanos = clock.nanos() + READ_WAIT_NANOS_MAX;
     }
     return clock.nanos() - waitUntilNanos < 0;
+  }
+
+  private boolean reachesADeadline(TimeGap gap) {
+    return earliestDeadlineMillis() - gap.millis() <= machine.stampMillis();
+  }
+
+  /** A frozen shard doesn't look for it, and may serve again before a granted read has run. */
+  private long earliestDeadlineMillis() {
+    return isServing() ? machine.nextExpiryMillis() : machine.stampMillis();
+  }
+
+  /**
+   * After each step of counting a gap, clients have the shard for as long as the step has taken.
+   */
+  private boolean hasRested() {
+    long now = clock.nanos();
+    if (restUntilNanos.isEmpty()) {
+      long took = latest.map(step -> now - step.atNanos()).orElse(0L);
+      restUntilNanos = OptionalLong.of(now + Math.min(took, REST_NANOS_MAX));
+    }
+    return now - restUntilNanos.getAsLong() >= 0;
   }
 
   private boolean isServing() {

@@ -204,13 +204,14 @@ final class Proposals implements StateMachine.Applied {
   }
 
   /**
-   * A shard command has no stamp. The date before it gives a split or a merge the shard's time, and
-   * the date after it counts the time in which a shard was frozen before any write is applied.
+   * A shard command has no stamp, so two entries with the date surround it. The first brings the
+   * shard's time up to now for a split or a merge. The second measures how long a donor was frozen,
+   * before any write is applied.
    */
   private LogPosition proposeForShard(byte[] command, long stamp) {
     Optional<DateSchedule> dates =
         dateSchedule
-            .filter(DateSchedule::isAllowed)
+            .filter(DateSchedule::logsDates)
             .filter(_ -> !(ShardCommandCodec.decode(command) instanceof ShardCommand.Compare));
     dates.ifPresent(schedule -> logDate(schedule, stamp));
     LogPosition position = core.proposeForShard(command);

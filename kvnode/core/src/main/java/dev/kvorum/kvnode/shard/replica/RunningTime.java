@@ -12,7 +12,7 @@ final class RunningTime {
   /** Between two turns less time passes, unless the process was suspended or starved. */
   private static final long PAUSE_NANOS = Duration.ofMillis(500).toNanos();
 
-  /** One pause counts for no more, as the wall clock has to be reached again. */
+  /** No more is left out of one pause: the rest is an outage, in which keys expire. */
   private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
   private long latest;

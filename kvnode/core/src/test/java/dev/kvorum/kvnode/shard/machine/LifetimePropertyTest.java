@@ -184,7 +184,7 @@ class LifetimePropertyTest {
 
     private void logDate(long shard) {
       var agreed =
-          Optional.of(new AgreedDate(date, AgreedDate.Jumps.NONE, LIMIT)).filter(_ -> isDateAgreed);
+          Optional.of(new AgreedDate(date, DateJumps.NONE, LIMIT)).filter(_ -> isDateAgreed);
       apply(shard, logs.get(shard).append(new TimeCommand.LogDate(agreed, 2)));
     }
 

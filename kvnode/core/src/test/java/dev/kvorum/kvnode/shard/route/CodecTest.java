@@ -24,6 +24,7 @@ import dev.kvorum.kvnode.shard.machine.ChildShard;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Counters;
+import dev.kvorum.kvnode.shard.machine.DateJumps;
 import dev.kvorum.kvnode.shard.machine.DedupeRecord;
 import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
@@ -193,7 +194,7 @@ class CodecTest {
 
   @Test
   void timeCommandsAreAsTheyWere() {
-    var date = new AgreedDate(1_700_000_000_000L, new AgreedDate.Jumps(5, 6), 7);
+    var date = new AgreedDate(1_700_000_000_000L, DateJumps.NONE.plus(5, 6), 7);
     List<TimeCommand> commands =
         List.of(
             new TimeCommand.LogDate(Optional.of(date), 500),

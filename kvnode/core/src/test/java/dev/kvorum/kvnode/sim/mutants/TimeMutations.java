@@ -45,7 +45,7 @@ final class TimeMutations {
     return Mutation.skips(
         "shard.machine.TimeGap",
         "measured",
-        "shard.machine.AgreedDate$Jumps.forwardSince",
+        "shard.machine.DateJumps.forwardSince",
         CodeBuilder::lconst_0);
   }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kvorum.kvnode.FreePorts;
 import dev.kvorum.kvnode.config.ConfigReader;
+import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.log.WalOptions;
@@ -49,6 +50,10 @@ final class EmbeddedCluster implements AutoCloseable {
     return folder.resolve("node" + node);
   }
 
+  NodeServer server(int node) {
+    return nodes[node];
+  }
+
   void startAll() throws IOException {
     for (int node = 0; node < nodes.length; node++) {
       start(node);
@@ -56,6 +61,17 @@ final class EmbeddedCluster implements AutoCloseable {
   }
 
   void start(int node) throws IOException {
+    start(node, "form");
+  }
+
+  /** The node loses its disk, and joins as a new one. */
+  void replace(int node) throws IOException {
+    stop(node);
+    Directories.delete(data(node));
+    start(node, "join");
+  }
+
+  private void start(int node, String peersSetting) throws IOException {
     String all =
         IntStream.range(0, nodes.length)
             .mapToObj(each -> "127.0.0.1:" + port(each, 2))
@@ -67,7 +83,7 @@ final class EmbeddedCluster implements AutoCloseable {
                 data(node).toString(),
                 "name",
                 "node" + node,
-                "form",
+                peersSetting,
                 all,
                 "warm-up",
                 "off"));
@@ -80,6 +96,7 @@ final class EmbeddedCluster implements AutoCloseable {
             "peer-port",
             "" + port(node, 2)));
     flags.putAll(settings);
+    flags.keySet().removeIf(name -> name.startsWith("form-") && !flags.containsKey("form"));
     var threads = new NodeThreads((_, failure) -> crashes.add(failure));
     nodes[node] =
         NodeServer.open(

@@ -20,9 +20,9 @@ import java.util.Optional;
  *
  * @param sum as the nodes have computed it
  */
-record CutRows(List<BackupRow> rows, RowChecksum sum) {
+public record CutRows(List<BackupRow> rows, RowChecksum sum) {
 
-  static Optional<CutRows> read(BackupControl node, Cut cut, int pageBytes) {
+  public static Optional<CutRows> read(BackupControl node, Cut cut, int pageBytes) {
     return read(node, cut, pageBytes, List.of());
   }
 
@@ -55,7 +55,7 @@ record CutRows(List<BackupRow> rows, RowChecksum sum) {
     return Optional.of(new CutRows(rows, sum));
   }
 
-  static long id(Cut cut) {
+  public static long id(Cut cut) {
     return HexFormat.fromHexDigitsToLong(cut.id());
   }
 }

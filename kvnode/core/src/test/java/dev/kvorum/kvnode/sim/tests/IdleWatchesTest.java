@@ -87,7 +87,7 @@ class IdleWatchesTest {
     cluster.until("all are told", () -> told == WATCHES);
   }
 
-  private static Watches watchesOf(DirectedCluster cluster, SimNode node) {
+  static Watches watchesOf(DirectedCluster cluster, SimNode node) {
     return new Watches(
         new WatchContext(
             cluster.ask(node, (store, _) -> store),

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -95,8 +96,16 @@ public final class SimEngines {
 
   /** The size of the real files, which the simulated disk doesn't count. */
   public long fileBytes() {
+    return fileSizes().getSum();
+  }
+
+  public long fileCount() {
+    return fileSizes().getCount();
+  }
+
+  private LongSummaryStatistics fileSizes() {
     try (Stream<Path> files = Files.walk(directory.orElseThrow())) {
-      return files.mapToLong(file -> file.toFile().length()).sum();
+      return files.mapToLong(file -> file.toFile().length()).summaryStatistics();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -245,6 +245,40 @@ groups:
       description: Nodes of {{ $labels.job }} go on with their former certificate. A node that restarts doesn't start.
       runbook: docs/reference/alerts.md
 
+  - alert: KvorumClockWrong
+    # Without an agreed date nobody knows which clock is the wrong one.
+    expr: |
+      abs(kvorum_clock_offset_seconds) > 2 unless kvorum_date_disputed == 1
+    for: 10m
+    labels:
+      severity: warning
+    annotations:
+      summary: A node of {{ $labels.job }} has a wrong date
+      description: The clock of {{ or $labels.pod $labels.instance }} differs from that of the majority by {{ $value | humanizeDuration }}.
+      runbook: docs/reference/alerts.md
+
+  - alert: KvorumNoAgreedDate
+    expr: |
+      max by (cluster, namespace, job) (kvorum_date_disputed) == 1
+    for: 10m
+    labels:
+      severity: warning
+    annotations:
+      summary: The nodes of {{ $labels.job }} agree on no date
+      description: No majority of the nodes of {{ $labels.job }} agrees on a plausible date, so outages don't count against TTLs.
+      runbook: docs/reference/alerts.md
+
+  - alert: KvorumOutageUndecided
+    expr: |
+      max by (cluster, namespace, job) (kvorum_undecided_outage_seconds) > 0
+    for: 5m
+    labels:
+      severity: warning
+    annotations:
+      summary: An outage of {{ $labels.job }} awaits a decision
+      description: An outage of {{ $value | humanizeDuration }} has not counted against TTLs, so {{ $labels.job }} may serve keys that should have expired.
+      runbook: docs/reference/alerts.md
+
   - alert: KvorumLockStays
     # Recovery ends a lock within seconds, unless the shard that decides on it takes no writes.
     expr: |

@@ -423,6 +423,40 @@ tests:
   - expr: ALERTS{alertstate="firing"}
     eval_time: 45m
 
+- name: a clock is behind, then no date is agreed, then an outage awaits a decision
+  interval: 1m
+  input_series:
+  - series: kvorum_clock_offset_seconds{job="shop/orders", pod="a"}
+    values: -3600x29 0x20
+  - series: kvorum_clock_offset_seconds{job="shop/orders", pod="b"}
+    values: 1.5x50
+  - series: kvorum_date_disputed{job="shop/orders", pod="a"}
+    values: 0x14 1x14 0x20
+  - series: kvorum_undecided_outage_seconds{job="shop/orders", pod="a"}
+    values: 0x29 5184000x2 0x17
+  - series: kvorum_undecided_outage_seconds{job="shop/orders", pod="b"}
+    values: 0x32 5184000x6 0x10
+  promql_expr_test:
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 9m
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 12m
+    exp_samples:
+    - labels: ALERTS{alertname="KvorumClockWrong", alertstate="firing", job="shop/orders", pod="a", severity="warning"}
+      value: 1
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 27m
+    exp_samples:
+    - labels: ALERTS{alertname="KvorumNoAgreedDate", alertstate="firing", job="shop/orders", severity="warning"}
+      value: 1
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 36m
+    exp_samples:
+    - labels: ALERTS{alertname="KvorumOutageUndecided", alertstate="firing", job="shop/orders", severity="warning"}
+      value: 1
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 42m
+
 - name: a replica differs, and is replaced
   interval: 1m
   input_series:

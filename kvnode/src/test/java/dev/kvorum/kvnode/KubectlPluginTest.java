@@ -210,6 +210,13 @@ class KubectlPluginTest {
   }
 
   @Test
+  void aDecisionOnAnOutageGetsItsAnswer() throws Exception {
+    Files.writeString(stub.resolve("stdin"), "count\n");
+    assertEquals(new Ended(0, "", "Sure? "), run("outage", "count"));
+    assertEquals("count\n", noted("input"));
+  }
+
+  @Test
   void questionGetsItsAnswer() throws Exception {
     Files.writeString(stub.resolve("stdin"), "orders\n");
     assertEquals(new Ended(0, "", "Sure? "), run("keyspaces", "drop", "orders"));

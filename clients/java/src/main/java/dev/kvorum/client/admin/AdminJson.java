@@ -39,6 +39,7 @@ public final class AdminJson {
           Map.entry(LossInfo.class, LossInfo::new),
           Map.entry(OperationInfo.class, OperationInfo::new),
           Map.entry(OperationList.class, OperationList::new),
+          Map.entry(OutageList.class, OutageList::new),
           Map.entry(PreferredZones.class, PreferredZones::new),
           Map.entry(RemovedNode.class, RemovedNode::new),
           Map.entry(RemovedUser.class, RemovedUser::new),

@@ -107,6 +107,14 @@ public final class AdminRoutes {
   public static final AdminRoute<Void, ComparisonInfo> COMPARE =
       route("POST /admin/comparison", OPERATE, Void.class, ComparisonInfo.class, "verdict");
 
+  public static final AdminRoute<Void, OutageList> OUTAGES =
+      route("GET /admin/outages", VIEW, Void.class, OutageList.class, "unknownShards");
+  public static final AdminRoute<Void, OutageList> COUNT_OUTAGES =
+      route("POST /admin/outages/count", ALL, Void.class, OutageList.class, "unknownShards")
+          .withParameters("confirm");
+  public static final AdminRoute<Void, OutageList> DISMISS_OUTAGES =
+      route("POST /admin/outages/dismiss", ALL, Void.class, OutageList.class, "unknownShards");
+
   public static final AdminRoute<Void, KeyspaceList> KEYSPACES =
       route("GET /admin/keyspaces", VIEW, Void.class, KeyspaceList.class, "keyspaces");
   public static final AdminRoute<Void, KeyspaceInfo> KEYSPACE =

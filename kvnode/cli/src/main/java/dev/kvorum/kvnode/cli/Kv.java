@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.cli.admin.Keyspaces;
 import dev.kvorum.kvnode.cli.admin.Leaders;
 import dev.kvorum.kvnode.cli.admin.Nodes;
 import dev.kvorum.kvnode.cli.admin.Operations;
+import dev.kvorum.kvnode.cli.admin.Outage;
 import dev.kvorum.kvnode.cli.admin.Shards;
 import dev.kvorum.kvnode.cli.admin.Status;
 import dev.kvorum.kvnode.cli.admin.Tokens;
@@ -142,6 +143,7 @@ public final class Kv implements Runnable {
     verbs.put("users", () -> Users.commandLine(commandEnvironment));
     verbs.put("tokens", () -> Tokens.commandLine(commandEnvironment));
     verbs.put("operations", () -> new Operations(commandEnvironment));
+    verbs.put("outage", () -> Outage.commandLine(commandEnvironment));
     verbs.put("upgrade", () -> Upgrade.commandLine(commandEnvironment));
     verbs.put("bench", () -> new Bench(commandEnvironment));
     verbs.put("local", () -> Local.commandLine(commandEnvironment, node));

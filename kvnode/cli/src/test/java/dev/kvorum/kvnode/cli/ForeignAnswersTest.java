@@ -97,6 +97,7 @@ class ForeignAnswersTest {
           +keyspaces list                      | 3   3   3    3    3   3   3   3   3   3   3   3   3
           +operations                          | 3   3   3    3    3   3   3   3   3   3   3   3   3
           +upgrade                             | 3   3   3    3    3   3   3   3   3   3   3   3   3
+          +outage                              | 3   3   3    3    3   3   3   3   3   3   3   3   3
           +users list                          | 3   3   3    3    3   3   3   3   3   3   3   3   3
           +users add ann                       | 3   3   3    3    3   3   3   3   3   3   3   3   3
           +keyspaces create a                  | 3   3   4    4    4   3   3   3   4   4   4   4   4

@@ -52,7 +52,8 @@ public final class ClusterControl {
   /**
    * The calls to other nodes: to commit a command in meta, to get the coordinator's view of the
    * cluster, to check whether a node may stop, to prepare all for a feature level, to ask all
-   * whether they have a state, to read and load the rows of backups, and to collect the overview.
+   * whether they have a state, to read and load the rows of backups, to decide on outages, and to
+   * collect the overview.
    */
   public record RemoteCalls(
       MetaWriter metaWriter,
@@ -61,6 +62,7 @@ public final class ClusterControl {
       FeatureLevels featureLevels,
       Propagation propagation,
       BackupControl backups,
+      OutageRequests outages,
       OverviewSource overview) {}
 
   @FunctionalInterface
@@ -209,6 +211,11 @@ public final class ClusterControl {
   /** Reads and loads the rows of backups. */
   public BackupControl backups() {
     return remoteCalls.backups();
+  }
+
+  /** Requests to count or dismiss long outages. */
+  public OutageRequests outages() {
+    return remoteCalls.outages();
   }
 
   public OverviewSource overview() {

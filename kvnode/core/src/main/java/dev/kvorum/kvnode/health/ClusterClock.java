@@ -97,6 +97,11 @@ public final class ClusterClock implements Clock {
     own.parkNanos(blocker, nanos);
   }
 
+  /** How many nodes have told their date in the last seconds, with this one. */
+  synchronized int heardClocks() {
+    return samples.size();
+  }
+
   public DateReport report() {
     Estimate current = estimate;
     return new DateReport(

@@ -280,9 +280,14 @@ public final class Node implements AutoCloseable {
             core.levels(),
             new PropagationCheck(core.context(), core.deadlines()),
             core.backups(),
+            core.outages(),
             core.overviewSource(DeploymentDetector.of(config)));
     return new ClusterControl(
-        core.context().map(), remoteCalls, core.reporter(), Clock.SYSTEM, config.compareInterval());
+        core.context().map(),
+        remoteCalls,
+        core.reporter(),
+        core.context().clock(),
+        config.compareInterval());
   }
 
   private NodeControl.Storage storage() {

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.compare.ComparisonOptions;
 import dev.kvorum.kvnode.control.FeatureLevelUpgrade;
 import dev.kvorum.kvnode.control.JoinQueue;
 import dev.kvorum.kvnode.control.NodeReporter;
+import dev.kvorum.kvnode.control.OutageRequests;
 import dev.kvorum.kvnode.identity.DiskMembership;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.SyncPolicy;
@@ -75,6 +76,7 @@ public final class NodeComponents {
   private final DiskFeature disk;
   private final HostingFeature hosting;
   private final HealthFeature health;
+  private final TimeStatusFeature time;
   private final ControlFeature control;
   private final BackupFeature backups;
   private final KeyspaceStores stores;
@@ -99,6 +101,7 @@ public final class NodeComponents {
     disk = new DiskFeature(node, membership);
     hosting = new HostingFeature(node, disk, comparisons.view());
     health = HealthFeature.of(node, hosting);
+    time = new TimeStatusFeature(node);
     reporter =
         new NodeReporter(
             node.local(),
@@ -127,6 +130,7 @@ public final class NodeComponents {
             disk,
             health,
             new DateFeature(node),
+            time,
             control,
             raft,
             leaderless,
@@ -215,6 +219,10 @@ public final class NodeComponents {
     return node.router();
   }
 
+  public OutageRequests outages() {
+    return new OutageRequests(node.map(), node.router()::decide, node.clock(), node.threads());
+  }
+
   public BackupControl backups() {
     return backups.coordinator();
   }
@@ -253,6 +261,7 @@ public final class NodeComponents {
         overview,
         node.liveness(),
         node.events().recent(),
+        time::status,
         node.log().space().limits().lowBytes());
   }
 

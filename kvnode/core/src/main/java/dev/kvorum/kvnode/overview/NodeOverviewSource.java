@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.overview;
 
+import dev.kvorum.kvnode.health.TimeStatus;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.NodeLiveness;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The {@link OverviewSource} of a running node. */
 public record NodeOverviewSource(
@@ -19,8 +21,14 @@ public record NodeOverviewSource(
     OverviewHandler handler,
     NodeLiveness liveness,
     RecentEvents events,
+    Supplier<TimeStatus> timeStatus,
     long diskLowBytes)
     implements OverviewSource {
+
+  @Override
+  public TimeStatus time() {
+    return timeStatus.get();
+  }
 
   @Override
   public Clock clock() {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.overview;
 
+import dev.kvorum.kvnode.health.TimeStatus;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.RecentEvents;
 import java.util.Map;
@@ -15,6 +16,8 @@ public interface OverviewSource {
   Clock clock();
 
   RecentEvents events();
+
+  TimeStatus time();
 
   /** The free space below which this node refuses puts. */
   long diskLowBytes();

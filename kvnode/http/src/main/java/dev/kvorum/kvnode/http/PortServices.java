@@ -32,7 +32,7 @@ import dev.kvorum.kvnode.http.usage.WriteLog;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.NodeControl;
-import java.time.InstantSource;
+import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -80,7 +80,10 @@ final class PortServices {
       Metrics metrics) {
     security = options.security();
     var authenticator =
-        new Authenticator(cluster::state, security.certificates(), InstantSource.system());
+        new Authenticator(
+            cluster::state,
+            security.certificates(),
+            () -> Instant.ofEpochMilli(cluster.nowMillis()));
     gate = new Gate(security.access(), authenticator, audit, metrics);
     clientResources = Listener.Resources.of(options, RequestMemory::ofClients);
     Clock clock = cluster.overview().clock();

@@ -55,6 +55,7 @@ public final class ClosedServers implements AutoCloseable {
         new TestServers(
             options.with(
                 new HttpTracing(none.slowRequest(), none.events(), none.spans(), writeLog)));
+    ports.cluster.date = System::currentTimeMillis; // the certificates are of today
     ports.cluster.change(ports.cluster.levels.command(ports.cluster.state()));
   }
 

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.NodeReport.Traffic;
 import dev.kvorum.kvnode.control.NodeReporter;
 import dev.kvorum.kvnode.control.ObservedCluster;
+import dev.kvorum.kvnode.control.OutageRequests;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.http.overview.FakeOverviewSource;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -59,6 +61,9 @@ public final class FakeCluster {
 
   public final FakeFeatureLevels levels = new FakeFeatureLevels();
 
+  /** How the shards answer a decision on outages. */
+  public volatile OutageRequests.Sender decisions = (_, _, _) -> new Outcome.Replaced(1);
+
   /** The nodes that confirm no state. */
   public volatile List<NodeInfo> silent = List.of();
 
@@ -74,6 +79,9 @@ public final class FakeCluster {
   /** How many times faster than real time the control's clock runs. */
   volatile int clockSpeed = 1;
 
+  /** The date that the majority of the nodes has. */
+  public volatile LongSupplier date = () -> NOW_MILLIS;
+
   private final long begun = System.nanoTime();
 
   private Optional<ClusterState> committed;
@@ -88,6 +96,11 @@ public final class FakeCluster {
               levels,
               _ -> silent,
               backups,
+              new OutageRequests(
+                  map,
+                  (shard, decision, deadline) -> decisions.send(shard, decision, deadline),
+                  Clock.SYSTEM,
+                  Runnable::run),
               overview),
           new NodeReporter(
               new LocalShards(Clock.SYSTEM, () -> true),
@@ -104,7 +117,7 @@ public final class FakeCluster {
 
             @Override
             public long wallMillis() {
-              return NOW_MILLIS;
+              return date.getAsLong();
             }
           },
           Optional.empty());

@@ -54,6 +54,7 @@ class PermitsTest {
                 cluster.levels,
                 _ -> List.of(),
                 cluster.backups,
+                cluster.control.outages(),
                 cluster.overview),
             new NodeReporter(
                 new LocalShards(Clock.SYSTEM, () -> true),

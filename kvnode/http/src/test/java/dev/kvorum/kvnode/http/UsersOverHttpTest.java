@@ -94,6 +94,7 @@ class UsersOverHttpTest {
     servers.admin("PUT /admin/users/orders", RIGHTS);
     try (var audit = new CapturedLog("audit")) {
       assertEquals(201, servers.admin(add, body).status());
+      servers.cluster.date = () -> FakeCluster.NOW_MILLIS + 1;
       assertEquals(409, servers.admin(add, body).status());
       String shown = audit.lines().toString();
       for (String bad : List.of(body.replace("\"}", "0\"}"), body.replace("\"kvt", "kvt"))) {

@@ -172,6 +172,24 @@ public final class EventLog {
     log(LogEvent.CLOCK_JUMP, " millis=" + millis);
   }
 
+  /**
+   * @param millis how far this node's clock is ahead of the majority's, or behind if negative
+   */
+  public void wrongDate(long millis) {
+    log(LogEvent.WRONG_DATE, " millis=" + millis);
+  }
+
+  public void noAgreedDate() {
+    log(LogEvent.NO_AGREED_DATE, "");
+  }
+
+  /**
+   * @param millis the length of the outage
+   */
+  public void outageUndecided(long shard, long millis) {
+    log(LogEvent.OUTAGE_UNDECIDED, " shard=" + shard + " millis=" + millis);
+  }
+
   void nodeSilent(long node) {
     log(LogEvent.NODE_SILENT, " node=" + PeerIdentity.name(node));
   }

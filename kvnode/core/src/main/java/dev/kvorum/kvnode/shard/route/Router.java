@@ -16,6 +16,7 @@ import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.StepCodec;
+import dev.kvorum.kvnode.shard.machine.TimeCommand;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
@@ -36,6 +37,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /** Finds the shard of a key and a replica that can serve it, and retries within the deadline. */
 public final class Router implements KeyValueStore {
@@ -327,16 +329,37 @@ public final class Router implements KeyValueStore {
 
   /** Stores rows of a backup in a loading shard, which must own all of them. */
   public Outcome.OfWrite load(long shard, List<BackupRow> rows, long deadlineNanos) {
-    if (!map.allows(FeatureLevel.RESTORES)) {
-      return notAllowed(FeatureLevel.RESTORES);
+    return sendToShard(
+        shard,
+        FeatureLevel.RESTORES,
+        () -> CommandCodec.load(rows),
+        PendingWrite.DiskSpace.USED,
+        deadlineNanos);
+  }
+
+  /** Counts or dismisses the undecided outages of a shard. */
+  public Outcome.OfWrite decide(long shard, TimeCommand.Decision decision, long deadlineNanos) {
+    return sendToShard(
+        shard,
+        FeatureLevel.LOGGED_DATES,
+        decision::encode,
+        PendingWrite.DiskSpace.FREED,
+        deadlineNanos);
+  }
+
+  /** For a command that does no harm if it is applied twice. */
+  private Outcome.OfWrite sendToShard(
+      long shard,
+      int featureLevel,
+      Supplier<byte[]> command,
+      PendingWrite.DiskSpace diskSpace,
+      long deadlineNanos) {
+    if (!map.allows(featureLevel)) {
+      return notAllowed(featureLevel);
     }
     var request =
         new WriteRequest(
-            () -> CommandCodec.load(rows),
-            PendingWrite.DiskSpace.USED,
-            Repeat.IF_LOST_OR_SLOW,
-            replicas,
-            Outcome.NoSuchKeyspace::new);
+            command, diskSpace, Repeat.IF_LOST_OR_SLOW, replicas, Outcome.NoSuchKeyspace::new);
     return RequestRetry.of(uncounted, () -> map.shard(shard)).run(request, deadlineNanos);
   }
 

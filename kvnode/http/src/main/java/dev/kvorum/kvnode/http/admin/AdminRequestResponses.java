@@ -124,7 +124,7 @@ final class AdminRequestResponses {
     };
   }
 
-  private static <A> Answer<A> unknown(String detail) {
+  static <A> Answer<A> unknown(String detail) {
     return new Answer<>(
         Problems.answer(ProblemType.OUTCOME_UNKNOWN, detail)
             .with(OutcomeResponses.OUTCOME_UNKNOWN));

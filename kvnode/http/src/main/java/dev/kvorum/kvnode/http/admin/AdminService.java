@@ -32,7 +32,9 @@ public final class AdminService implements Gate.Guarded {
     new KeyspaceService(cluster).bind(router);
     new LossService(cluster).bind(router);
     new UserService(cluster).bind(router);
-    new OverviewService(node, cluster, options, metrics, usage).bind(router);
+    var overview = new OverviewService(node, cluster, options, metrics, usage);
+    overview.bind(router);
+    new OutageService(cluster, overview.rounds()).bind(router);
     new TopService(cluster, new ClusterUsage(node, cluster, usage)).bind(router);
     new CutService(cluster, metrics, options.limits(), memory).bind(router);
     new RestoreService(cluster, options.limits(), memory).bind(router);

@@ -53,6 +53,10 @@ final class OverviewService {
     router.on(AdminRoutes.ME, call -> Answer.ok(me(call.caller())));
   }
 
+  OverviewRounds rounds() {
+    return rounds;
+  }
+
   private HttpResponse overview(AdminCall call) {
     ClusterService.member(cluster.state());
     byte[] json = rounds.answer(call.query().text("since").orElse(""));

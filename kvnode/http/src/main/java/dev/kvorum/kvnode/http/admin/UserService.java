@@ -104,7 +104,7 @@ record UserService(ClusterControl cluster) {
   }
 
   private Answer<CreatedToken> addToken(String name, ServerRequest request, AuditEntry audit) {
-    UserBody.NewToken added = UserBody.token(request, System.currentTimeMillis());
+    UserBody.NewToken added = UserBody.token(request, cluster.nowMillis());
     TokenInfo info = UserJson.of(added.stored());
     audit.add(info);
     return answer(

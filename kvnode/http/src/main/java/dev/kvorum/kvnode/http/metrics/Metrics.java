@@ -150,6 +150,7 @@ public final class Metrics {
     new ClusterCollector(cluster).register(registry);
     new ComparisonCollector(cluster).register(registry);
     new HealthCollector(cluster.health()).register(registry);
+    new TimeCollector(cluster.overview()::time).register(registry);
     new TransactionCollector(node.transactions()).register(registry);
   }
 

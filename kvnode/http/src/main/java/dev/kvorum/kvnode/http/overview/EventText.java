@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http.overview;
 
 import dev.kvorum.kvnode.text.SizeText;
+import dev.kvorum.kvnode.text.TimeText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,15 @@ import java.util.stream.Stream;
 record EventText(String kind, String line, String node, Map<String, String> names) {
 
   private static final Set<String> TROUBLE =
-      Set.of("slow-disk", "slow-request", "node-silent", "replicas-differ", "replica-damaged");
+      Set.of(
+          "slow-disk",
+          "slow-request",
+          "node-silent",
+          "replicas-differ",
+          "replica-damaged",
+          "wrong-date",
+          "no-agreed-date",
+          "outage-undecided");
 
   boolean isTrouble() {
     return TROUBLE.contains(kind) || field("reason").equals(Optional.of("lost-quorum"));
@@ -69,6 +78,11 @@ record EventText(String kind, String line, String node, Map<String, String> name
       case "clock-jump" ->
           "The clock of %s was set %s by %s."
               .formatted(node, number("millis") < 0 ? "back" : "forward", time());
+      case "wrong-date" -> TimeWarnings.wrongDateText(node, number("millis"));
+      case "no-agreed-date" -> node + " finds no majority that agrees on a plausible date.";
+      case "outage-undecided" ->
+          "An outage of %s awaits a decision in %s."
+              .formatted(TimeText.rounded(number("millis")), shard);
       case "node-silent" -> "%s no longer hears %s.".formatted(node, nodes("node"));
       case "node-back" -> "%s hears %s again after %s.".formatted(node, nodes("node"), time());
       case "replicas-differ" -> "The data of %s differs on %s.".formatted(shard, nodes("suspects"));

@@ -1,8 +1,11 @@
 package dev.kvorum.kvnode.http.overview;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.kvorum.kvnode.health.TimeStatus;
 import dev.kvorum.kvnode.http.metrics.LoadSample;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import java.io.IOException;
@@ -35,6 +38,7 @@ record NodeOverview(
    * @param silentMillis by the id of each node that it no longer hears
    * @param replicas by shard
    * @param sweepAgeMillis by shard, of the leaderless replicas that have swept
+   * @param time one, or none from a node before 0.6.0
    */
   record Status(
       String name,
@@ -49,7 +53,8 @@ record NodeOverview(
       LoadSample lastMinute,
       Map<Long, Long> silentMillis,
       Map<Long, Replica> replicas,
-      Map<Long, Long> sweepAgeMillis) {}
+      Map<Long, Long> sweepAgeMillis,
+      @JsonSetter(nulls = Nulls.AS_EMPTY) List<TimeStatus> time) {}
 
   /**
    * @param problem why the node can't use its files; empty if it can

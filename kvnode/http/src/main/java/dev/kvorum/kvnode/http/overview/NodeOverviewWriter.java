@@ -90,7 +90,8 @@ final class NodeOverviewWriter {
         metrics.samples().lastMinute(),
         silent,
         replicas,
-        sweepAges);
+        sweepAges,
+        List.of(source.time()));
   }
 
   private NodeOverview.Replica replica(ShardStatus shard, ReplicaStatus local) {

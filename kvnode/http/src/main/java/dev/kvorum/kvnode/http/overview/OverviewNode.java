@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http.overview;
 
+import dev.kvorum.kvnode.health.TimeStatus;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.shard.route.NodeControl;
@@ -53,6 +54,11 @@ record OverviewNode(
 
   boolean isSilent() {
     return state == State.SILENT;
+  }
+
+  /** Empty if the node is silent, or of a version that doesn't tell. */
+  Optional<TimeStatus> time() {
+    return status.flatMap(told -> told.time().stream().findFirst());
   }
 
   NodeHealth healthOrSound() {

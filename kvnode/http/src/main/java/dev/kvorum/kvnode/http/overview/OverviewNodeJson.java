@@ -36,6 +36,7 @@ final class OverviewNodeJson {
                 overview.shardsOn(node, each -> each.role() == OverviewShard.Role.LEADER).size());
     node.version().ifPresent(version -> json.put("version", version));
     node.level().ifPresent(level -> json.put("level", level));
+    node.time().ifPresent(time -> json.put("clockAheadMillis", time.date().aheadMillis()));
     node.silentMillis().ifPresent(millis -> json.put("silentMillis", millis));
     if (node.isSilent()
         && overview

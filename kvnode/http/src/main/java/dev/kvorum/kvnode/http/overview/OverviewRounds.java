@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.http.overview;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.OutageList;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.heap.HeapShare;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -64,7 +66,8 @@ public final class OverviewRounds {
    * @param origin names this node and its start in cursors
    * @param members the JSON object that all its viewers get
    */
-  private record Round(String origin, long beganNanos, long endedNanos, byte[] members) {}
+  private record Round(
+      String origin, long beganNanos, long endedNanos, byte[] members, OutageList outages) {}
 
   /** From now on this node answers other nodes, too. */
   public OverviewRounds(
@@ -109,12 +112,9 @@ public final class OverviewRounds {
     lock.lock();
     try {
       Round round =
-          last.filter(
-                  known ->
-                      arrived - known.beganNanos() < PERIOD_NANOS
-                          || arrived - known.endedNanos() < 0)
-              .orElseGet(() -> collect(clock));
-      last = Optional.of(round);
+          round(
+              known ->
+                  arrived - known.beganNanos() < PERIOD_NANOS || arrived - known.endedNanos() < 0);
       long known = since.equals("now") ? collector.round() : 0;
       if (isCursor && cursor.group(1).equals(round.origin())) {
         known = Long.parseLong(cursor.group(2));
@@ -123,6 +123,25 @@ public final class OverviewRounds {
     } finally {
       lock.unlock();
     }
+  }
+
+  /**
+   * From a round that begins after this call, so that it shows the effect of an earlier decision.
+   */
+  public OutageList outages() {
+    long arrived = cluster.overview().clock().nanos();
+    lock.lock();
+    try {
+      return round(known -> arrived - known.beganNanos() < 0).outages();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private Round round(Predicate<Round> isFresh) {
+    Round round = last.filter(isFresh).orElseGet(() -> collect(cluster.overview().clock()));
+    last = Optional.of(round);
+    return round;
   }
 
   private Round collect(Clock clock) {
@@ -143,7 +162,8 @@ public final class OverviewRounds {
             cluster.roundTrips());
     more.addTo(json, state, overview.observed(), overview.bytesByKeyspace());
     String origin = Long.toHexString(self) + "-" + Long.toHexString(own.start());
-    return new Round(origin, began, clock.nanos(), Json.bytes(json));
+    return new Round(
+        origin, began, clock.nanos(), Json.bytes(json), new OutageReports(overview).merge());
   }
 
   private byte[] news(Round round, long knownRound, Clock clock) {

@@ -27,6 +27,7 @@ record Warnings(Overview overview, Runbook runbook, ComparisonSummary comparison
             new SicknessWarnings(overview, runbook).all(),
             new ShardWarnings(overview, runbook).all(),
             new NodeWarnings(overview, runbook).all(),
+            new TimeWarnings(overview, runbook).all(),
             new SizeWarnings(overview, runbook).all(),
             awaitedRestore().stream(),
             failedRequests().stream(),

@@ -113,6 +113,15 @@ class AuthenticationTest {
   }
 
   @Test
+  void aTokenExpiresByTheDateOfTheMajority() throws IOException {
+    String request = PUT + ClosedServers.bearer(servers.token("orders", 2_000));
+    servers.ports.cluster.date = () -> 1_999;
+    assertEquals(201, servers.ports.client(request, "").status());
+    servers.ports.cluster.date = () -> 2_000;
+    assertEquals(401, servers.ports.client(request, "").status());
+  }
+
+  @Test
   void aPasswordHasTheRightsOfItsTokenAndNotOfItsName() throws IOException {
     servers.user("root", AdminLevel.ALL, new Grant("default", "", List.of(Right.WRITE)));
     String header = basic("root:" + token.text());

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http.overview;
 
+import dev.kvorum.kvnode.health.TimeStatus;
 import dev.kvorum.kvnode.overview.Deployment;
 import dev.kvorum.kvnode.overview.OverviewRequest;
 import dev.kvorum.kvnode.overview.OverviewSource;
@@ -29,12 +30,21 @@ public final class FakeOverviewSource implements OverviewSource {
   public volatile CompletableFuture<Optional<byte[]>> silence =
       CompletableFuture.completedFuture(Optional.empty());
 
+  public volatile TimeStatus.OwnDate date =
+      new TimeStatus.OwnDate(clock.wallMillis(), 0, false, false);
+  public final List<TimeStatus.ShardOutage> outages = new CopyOnWriteArrayList<>();
+
   /** What this node replies to others. */
   public volatile Function<OverviewRequest, byte[]> own;
 
   @Override
   public Deployment deployment() {
     return new Deployment.Kubernetes("shop", "kv");
+  }
+
+  @Override
+  public TimeStatus time() {
+    return new TimeStatus(date, List.copyOf(outages));
   }
 
   @Override

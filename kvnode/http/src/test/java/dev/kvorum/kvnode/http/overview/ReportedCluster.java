@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.http.overview;
 
 import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.health.TimeStatus;
 import dev.kvorum.kvnode.http.metrics.LoadSample;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.BootstrapRecord.Member;
@@ -48,6 +49,7 @@ final class ReportedCluster {
     double heapUsed = 0.8;
     List<NodeOverview.Certificate> certificate = List.of();
     boolean plainCuts;
+    List<TimeStatus> time = List.of();
     NodeHealth health = NodeHealth.SOUND;
     LoadSample lastMinute = LoadSample.EMPTY;
     Map<Long, Long> silentMillis = Map.of();
@@ -80,7 +82,8 @@ final class ReportedCluster {
           lastMinute,
           silentMillis,
           replicas,
-          Map.of());
+          Map.of(),
+          time);
     }
   }
 

@@ -7,11 +7,16 @@ import dev.kvorum.kvnode.Checkout;
 import dev.kvorum.kvnode.control.CopyReport;
 import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.engine.ByteProgress;
+import dev.kvorum.kvnode.health.TimeStatus;
+import dev.kvorum.kvnode.health.TimeStatus.OwnDate;
+import dev.kvorum.kvnode.health.TimeStatus.ShardOutage;
 import dev.kvorum.kvnode.http.metrics.LoadSample;
 import dev.kvorum.kvnode.http.overview.OverviewNode.State;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ComparisonCommand;
 import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.meta.NodeHealth;
+import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.status.ComparisonSummary;
@@ -25,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class WarningsTest {
@@ -83,6 +89,58 @@ class WarningsTest {
             "WARNING KvorumLockStays [1] [] Transactions keep keys of 1 shard locked; the oldest"
                 + " lock, in shard 1, has waited 12 s for shard 7."),
         lines());
+    assertAllAreAlerts();
+  }
+
+  @Test
+  void aWrongClockAndADisputedDateAreNamed() throws IOException {
+    cluster.node(1).time = time(new OwnDate(0, -3 * DAY + 5, true, false));
+    cluster.node(2).time = time(new OwnDate(DAY, 2_600, true, false));
+    assertEquals(
+        List.of(
+            "WARNING KvorumClockWrong [] [1] The clock of node1 is 3 days behind the majority of the nodes.",
+            "WARNING KvorumClockWrong [] [2] The clock of node2 is 3 s ahead of the majority of the nodes."),
+        lines());
+    assertAllAreAlerts();
+
+    cluster.node(1).time = time(new OwnDate(0, 0, false, true));
+    cluster.node(2).time = time(new OwnDate(DAY, DAY, false, true));
+    assertEquals(
+        List.of(
+            "WARNING KvorumNoAgreedDate [] [1, 2] No majority of the nodes agrees on a plausible date, so outages don't count against TTLs."),
+        lines());
+    String next = warnings().all().getFirst().next().text();
+    assertTrue(
+        next.endsWith("node1 has 1970-01-01T00:00:00Z and node2 has 1970-01-02T00:00:00Z."), next);
+    assertAllAreAlerts();
+  }
+
+  @Test
+  void eachUndecidedOutageThatALeaderReportsHasOneWarning() throws IOException {
+    cluster.state =
+        new RaiseLevel(FeatureLevel.NEWEST, List.of(1L, 2L, 3L)).applyUnversioned(cluster.state);
+    var date = new OwnDate(0, 0, false, false);
+    var first = new ShardOutage(1, 0, 59 * DAY, false);
+    cluster.node(2).time = time(date, first);
+    cluster.node(1).time = time(date, new ShardOutage(1, 0, 59 * DAY, true));
+    assertEquals(List.of(), lines());
+
+    cluster.node(1).time =
+        time(
+            date,
+            first,
+            new ShardOutage(1, 59 * DAY, 61 * DAY, false),
+            new ShardOutage(1, 5_000, 59 * DAY, false));
+    String line =
+        "WARNING KvorumOutageUndecided [1] [] An outage of %s, has not counted against the TTLs in keyspace default.";
+    assertEquals(
+        Stream.of(
+                "59 days, from 1970-01-01T00:00:00Z to 1970-03-01T00:00:05Z",
+                "61 days, from 1970-03-01T00:00:00Z to 1970-05-01T00:00:00Z")
+            .map(line::formatted)
+            .toList(),
+        lines());
+    assertEquals("kubectl -n shop exec node2 -- kv outage", command());
     assertAllAreAlerts();
   }
 
@@ -317,6 +375,10 @@ class WarningsTest {
     warnings()
         .all()
         .forEach(each -> assertTrue(alerts.contains("alert: " + each.name() + "\n"), each::name));
+  }
+
+  private static List<TimeStatus> time(OwnDate date, ShardOutage... outages) {
+    return List.of(new TimeStatus(date, List.of(outages)));
   }
 
   private String command() {

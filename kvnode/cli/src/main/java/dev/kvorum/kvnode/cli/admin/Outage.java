@@ -1,0 +1,97 @@
+package dev.kvorum.kvnode.cli.admin;
+
+import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.client.admin.OutageList;
+import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.HelpOption;
+import dev.kvorum.kvnode.cli.shell.Output;
+import dev.kvorum.kvnode.cli.shell.TextTable;
+import dev.kvorum.kvnode.text.TimeText;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code kv outage}: shows the outages that have not counted against TTLs yet. */
+@Command(
+    name = "outage",
+    description = {
+      "Show long outages, and decide whether they count against TTLs.",
+      "",
+      "The time in which a cluster is off counts by itself up to outage-limit, which is 45 days by default."
+          + " A longer outage may be due to a wrong date, so it deletes no key until you count it."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  kv outage                             the dates and keyspaces of each outage",
+      "  kv outage count                       delete the keys whose TTL has ended meanwhile",
+      "  kv outage dismiss                     let the keys live on as if no time had passed"
+    })
+public final class Outage implements Callable<Integer> {
+  static final String NONE_UNDECIDED = "No outage awaits a decision.";
+
+  private final CommandEnvironment commandEnvironment;
+
+  @Mixin private AdminTarget target;
+  @Mixin private Output output;
+  @Mixin private HelpOption help;
+
+  private Outage(CommandEnvironment commandEnvironment) {
+    this.commandEnvironment = commandEnvironment;
+  }
+
+  public static CommandLine commandLine(CommandEnvironment commandEnvironment) {
+    return new CommandLine(new Outage(commandEnvironment))
+        .addSubcommand(new OutageDecision.Count(commandEnvironment))
+        .addSubcommand(new OutageDecision.Dismiss(commandEnvironment));
+  }
+
+  @Override
+  public Integer call() {
+    AdminAnswer<OutageList> answer =
+        target.newestClient(commandEnvironment).send(AdminRoutes.OUTAGES.of());
+    commandEnvironment.out().print(output.isJson() ? answer.json() + "\n" : text(answer.value()));
+    requireAllShards(answer.value());
+    return ExitCode.OK.number();
+  }
+
+  private static String text(OutageList list) {
+    String table = list.outages().isEmpty() ? "" : table(list.outages()) + "\n";
+    if (list.undecided().isEmpty()) {
+      return list.unknownShards().isEmpty() ? table + NONE_UNDECIDED + "\n" : table;
+    }
+    return table
+        + """
+        If today's date is wrong on the nodes, correct it. Otherwise decide:
+          kv outage count     deletes the keys whose TTL has ended meanwhile
+          kv outage dismiss   lets the keys live on as if no time had passed
+        """;
+  }
+
+  static TextTable table(List<OutageList.Outage> outages) {
+    var table = new TextTable("FROM", "TO", "LENGTH", "STATE", "SHARDS", "KEYSPACES");
+    for (OutageList.Outage outage : outages) {
+      table.row(
+          TimeText.date(outage.fromMillis()),
+          TimeText.date(outage.toMillis()),
+          TimeText.rounded(outage.millis()),
+          outage.counting() ? "counting" : "undecided",
+          String.valueOf(outage.shards().size()),
+          String.join(", ", outage.keyspaces()));
+    }
+    return table;
+  }
+
+  static void requireAllShards(OutageList list) {
+    if (!list.unknownShards().isEmpty()) {
+      throw new CommandFailedException(
+          ExitCode.FAILED,
+          "the outages of these shards are unknown, because no leader has answered: "
+              + String.join(", ", list.unknownShards()),
+          "Nothing was changed. 'kv status' says what is wrong with the shards.");
+    }
+  }
+}

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -46,6 +47,7 @@ public final class ClusterControl {
   private final RemoteCalls remoteCalls;
   private final NodeReporter nodeReporter;
   private final Clock clock;
+  private final BooleanSupplier isDateChecked;
   private final UserRequests users;
   private final ComparisonRequests comparisons;
 
@@ -117,11 +119,13 @@ public final class ClusterControl {
       RemoteCalls remoteCalls,
       NodeReporter nodeReporter,
       Clock clock,
+      BooleanSupplier isDateChecked,
       Optional<Duration> compareInterval) {
     this.map = map;
     this.remoteCalls = remoteCalls;
     this.nodeReporter = nodeReporter;
     this.clock = clock;
+    this.isDateChecked = isDateChecked;
     users = new UserRequests(this, remoteCalls.propagation());
     comparisons = new ComparisonRequests(this, compareInterval);
   }
@@ -277,6 +281,29 @@ public final class ClusterControl {
 
   public long nowMillis() {
     return clock.wallMillis();
+  }
+
+  /**
+   * The date for a command, which may become durable.
+   *
+   * @throws UncheckedDateException if it may still be the date of a minority
+   */
+  public long checkedMillis() {
+    awaitDateCheck();
+    if (map.state().isPresent() && !isDateChecked.getAsBoolean()) {
+      throw new UncheckedDateException();
+    }
+    return nowMillis();
+  }
+
+  /** After a start, waits a moment until this node has compared its date with the others. */
+  public void awaitDateCheck() {
+    long deadline = clock.nanos() + TIMEOUT_NANOS;
+    while (map.state().isPresent()
+        && !isDateChecked.getAsBoolean()
+        && clock.nanos() - deadline < 0) {
+      clock.parkNanos(this, POLL_NANOS);
+    }
   }
 
   private AdminRequestOutcome commit(AdminRequest adminRequest, ClusterState before) {

@@ -79,7 +79,7 @@ public final class KeyspaceRequests {
       Plan plan,
       Function<ClusterState, Optional<RequestRefusal>> refusal,
       Function<Create, MetaCommand> command) {
-    long at = control.nowMillis();
+    long at = control.checkedMillis();
     var creation = new KeyspaceCreation(name, plan, control.reports(), at);
     AdminRequestOutcome outcome =
         control.submit(
@@ -191,7 +191,7 @@ public final class KeyspaceRequests {
         control.submit(
             new AdminRequest(
                 state -> KeyspaceValidation.drop(state, keyspace),
-                _ -> new Drop(keyspace, keepHours, control.nowMillis()),
+                _ -> new Drop(keyspace, keepHours, control.checkedMillis()),
                 (_, now) ->
                     now.keyspace(keyspace).isEmpty()
                         ? Optional.of(new AdminRequestOutcome.Done(now))
@@ -209,7 +209,7 @@ public final class KeyspaceRequests {
         control.submit(
             new AdminRequest(
                 state -> KeyspaceValidation.undrop(state, keyspace),
-                _ -> new Undrop(keyspace, control.nowMillis()),
+                _ -> new Undrop(keyspace, control.checkedMillis()),
                 (_, now) -> done(now, keyspace, found -> !found.settings().closed())));
     return outcome instanceof AdminRequestOutcome.Done ? configured(keyspace) : outcome;
   }

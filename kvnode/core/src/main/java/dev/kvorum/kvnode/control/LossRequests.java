@@ -30,7 +30,7 @@ public final class LossRequests {
     return control.submit(
         new AdminRequest(
             state -> loss.refusalToFence(state, seen, givenUp),
-            _ -> loss.fence(control.nowMillis()),
+            _ -> loss.fence(control.checkedMillis()),
             (_, now) -> doneIf(now, seen, ShardPhase::isFenced)));
   }
 
@@ -39,7 +39,7 @@ public final class LossRequests {
     return control.submit(
         new AdminRequest(
             state -> otherThanFenced(state, keyspace, shards),
-            _ -> new LossCommand.Replace(keyspace.id(), shards, control.nowMillis()),
+            _ -> new LossCommand.Replace(keyspace.id(), shards, control.checkedMillis()),
             (_, now) -> doneIf(now, shards, ShardPhase.REPLACING::equals)));
   }
 

@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.KeyspaceValidation;
 import dev.kvorum.kvnode.meta.MetaCommand;
+import dev.kvorum.kvnode.meta.NextIds;
 import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.meta.RestoreCommand;
 import dev.kvorum.kvnode.meta.RestoreConditions;
@@ -32,7 +33,13 @@ public final class RestoreRequests {
   }
 
   /** The backup that is restored. */
-  public record Source(long atMillis, long highestVersion) {}
+  public record Source(long atMillis, long highestVersion) {
+
+    /** The backup's keyspace may have gone on up to this version (safety rule B7). */
+    long versionReachedBy(long nowMillis) {
+      return highestVersion + NextIds.versionsIn(nowMillis - atMillis);
+    }
+  }
 
   /**
    * The restore of one keyspace.
@@ -52,10 +59,10 @@ public final class RestoreRequests {
     }
 
     MetaCommand.StateChange command(KeyspaceCommand.Create create) {
+      long version = backup.versionReachedBy(create.atMillis());
       return conditions
-          .<MetaCommand.StateChange>map(
-              own -> new RestoreGuardCommand.Begin(create, backup.highestVersion(), own))
-          .orElseGet(() -> new RestoreCommand.Begin(create, backup.highestVersion(), replaces));
+          .<MetaCommand.StateChange>map(own -> new RestoreGuardCommand.Begin(create, version, own))
+          .orElseGet(() -> new RestoreCommand.Begin(create, version, replaces));
     }
   }
 
@@ -124,7 +131,7 @@ public final class RestoreRequests {
   }
 
   private RestoreCheck check() {
-    return new RestoreCheck(control.reports(), control.nowMillis());
+    return new RestoreCheck(control.reports(), control.checkedMillis());
   }
 
   /** Deletes a keyspace that is still being restored. */
@@ -132,7 +139,7 @@ public final class RestoreRequests {
     return control.submit(
         new ClusterControl.AdminRequest(
             state -> KeyspaceValidation.restoring(state, keyspace),
-            _ -> new RestoreCommand.Cancel(keyspace, control.nowMillis()),
+            _ -> new RestoreCommand.Cancel(keyspace, control.checkedMillis()),
             (_, now) ->
                 now.keyspace(keyspace).isEmpty()
                     ? Optional.of(new AdminRequestOutcome.Done(now))
@@ -161,7 +168,7 @@ public final class RestoreRequests {
         ? open(
             keyspace.id(),
             _ -> Optional.empty(),
-            new RestoreCommand.Open(keyspace.id(), control.nowMillis()))
+            new RestoreCommand.Open(keyspace.id(), control.checkedMillis()))
         : replace(keyspace.id());
   }
 
@@ -175,7 +182,8 @@ public final class RestoreRequests {
         state ->
             KeyspaceValidation.replace(state, keyspace)
                 .or(() -> check().swap(state, state.keyspace(keyspace).orElseThrow())),
-        new RestoreCommand.Replace(keyspace, KeyspaceRequests.KEPT.toHours(), control.nowMillis()));
+        new RestoreCommand.Replace(
+            keyspace, KeyspaceRequests.KEPT.toHours(), control.checkedMillis()));
   }
 
   private AdminRequestOutcome open(

@@ -48,7 +48,7 @@ public final class ShardRequests {
             state -> reshardRefusal(state, keyspace, shards),
             state ->
                 new WantShards(
-                    keyspace, shards, ASKED, superseded(state, keyspace), control.nowMillis()),
+                    keyspace, shards, ASKED, superseded(state, keyspace), control.checkedMillis()),
             (before, now) ->
                 begun(before, now, isIt)
                     .or(
@@ -84,7 +84,7 @@ public final class ShardRequests {
             state -> {
               long epoch = state.shard(shard).map(ShardDescriptor::epoch).orElseThrow();
               return new BeginMove(
-                  shard, epoch, from, to, OperationCause.ASKED, ASKED, control.nowMillis());
+                  shard, epoch, from, to, OperationCause.ASKED, ASKED, control.checkedMillis());
             },
             (before, now) -> begun(before, now, isIt)));
   }
@@ -111,7 +111,7 @@ public final class ShardRequests {
             state -> {
               ShardDescriptor found = state.shard(shard).orElseThrow();
               long old = found.replicaOn(node).orElseThrow();
-              return new BeginReplace(shard, found.epoch(), old, ASKED, control.nowMillis());
+              return new BeginReplace(shard, found.epoch(), old, ASKED, control.checkedMillis());
             },
             (before, now) -> begun(before, now, isIt)));
   }
@@ -156,9 +156,9 @@ public final class ShardRequests {
   private MetaCommand givingUp(Operation operation) {
     long id = operation.id();
     if (operation instanceof Merge) {
-      return new Unfreeze(id, control.nowMillis());
+      return new Unfreeze(id, control.checkedMillis());
     }
-    return new Abort(id, "somebody asked to give it up", receipt(id), control.nowMillis());
+    return new Abort(id, "somebody asked to give it up", receipt(id), control.checkedMillis());
   }
 
   /** The receipt of the resharding that a new one replaces. */

@@ -35,7 +35,14 @@ public final class StopPermits {
   }
 
   public AdminRequestOutcome request(long node) {
-    long now = control.nowMillis();
+    try {
+      return request(node, control.checkedMillis());
+    } catch (UncheckedDateException e) {
+      return e.outcome();
+    }
+  }
+
+  private AdminRequestOutcome request(long node, long now) {
     AdminRequestOutcome granted =
         control.submit(
             new AdminRequest(

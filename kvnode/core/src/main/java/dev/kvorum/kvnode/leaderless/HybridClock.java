@@ -1,47 +1,48 @@
 package dev.kvorum.kvnode.leaderless;
 
 /**
- * A clock that is above every time that it was shown, and close to the date otherwise. Its times
- * are milliseconds since 1970 with 8 more bits. It runs with the time that the process measures, at
- * up to twice the speed while it is behind the date, and at half of it while it is ahead: a node
- * whose date was a year ahead leaves times behind that others have to go on from.
+ * A clock that is above every time and every date that it was shown. Its times are milliseconds
+ * since 1970 with 8 more bits. By itself it runs at half the speed of the time that the process
+ * measures. So it still orders writes while it is ahead of the date, and the date catches up with
+ * it.
  */
 public final class HybridClock {
 
-  /** About how long one of its steps takes: a 256th of a millisecond. */
-  private static final long NANOS_PER_STEP = 3_906;
+  /** How long one of its steps takes at half speed: two 256ths of a millisecond. */
+  private static final long NANOS_PER_STEP = 7_812;
+
+  /** Above this time it only counts, so that 2^44 versions are left. */
+  private static final long RUNS_UP_TO = Version.TIME_MAX - (1L << 44);
 
   private long time;
   private long atNanos;
 
-  /**
-   * @param first the time that it begins with
-   */
-  public HybridClock(long first, long nowNanos) {
-    time = first;
+  public HybridClock(long nowNanos) {
     atNanos = nowNanos;
   }
 
   /** The time now; it may have been returned before. */
-  public long read(long dateMillis, long nowNanos) {
+  public long read(long nowNanos) {
     long elapsed = Math.max(0, (nowNanos - atNanos) / NANOS_PER_STEP);
-    if (elapsed > 0) {
-      atNanos += elapsed * NANOS_PER_STEP;
-      long behind = Version.timeAt(dateMillis) - (time + elapsed);
-      time += elapsed + Math.clamp(behind, -elapsed / 2, elapsed);
-    }
+    atNanos += elapsed * NANOS_PER_STEP;
+    time = Math.max(time, Math.min(time + elapsed, RUNS_UP_TO));
     return time;
   }
 
   /** A new time, above all that it has returned and was shown. */
-  public long next(long dateMillis, long nowNanos) {
-    long now = read(dateMillis, nowNanos);
-    time = now + 1;
+  public long next(long nowNanos) {
+    time = read(nowNanos) + 1;
     return time;
   }
 
-  /** Another node, or a version, has this time. */
-  public void observe(long other) {
-    time = Math.max(time, other);
+  /** Another node, or a version, has this time. A time that no version can hold is ignored. */
+  public void observe(long other, long nowNanos) {
+    if (Version.isValidTime(other)) {
+      time = Math.max(read(nowNanos), other);
+    }
+  }
+
+  public void observeDate(long dateMillis, long nowNanos) {
+    observe(Math.min(Version.timeAt(dateMillis), RUNS_UP_TO), nowNanos);
   }
 }

@@ -17,7 +17,15 @@ public final class Version {
   private static final int NODE_BITS = 12;
   private static final int COUNT_BITS = 8;
 
+  /** The last time that a version can hold, in the year 2248. Later ones would be negative. */
+  public static final long TIME_MAX = Long.MAX_VALUE >>> NODE_BITS;
+
   private Version() {}
+
+  /** Earlier releases have stored and sent other times under a wrong date. */
+  public static boolean isValidTime(long time) {
+    return 0 <= time && time <= TIME_MAX;
+  }
 
   /**
    * @param time of a {@link HybridClock}

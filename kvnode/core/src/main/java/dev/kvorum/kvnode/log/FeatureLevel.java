@@ -170,6 +170,9 @@ public final class FeatureLevel {
   /** Restores have places for keyspaces and shards that dropped keyspaces can't fill. */
   public static final int RESTORE_RESERVE = 6;
 
+  /** Versions that are ahead of the date rise with time, in meta and in {@code versions.json}. */
+  public static final int DATED_VERSIONS = 6;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 6;
 

@@ -103,7 +103,7 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
      * @param change is applied to the keyspace before its shards are placed
      */
     ClusterState create(ClusterState before, UnaryOperator<Keyspace> change) {
-      NextIds next = before.next().afterKeyspace().openingAt(atMillis);
+      NextIds next = before.next().afterKeyspace().openingAt(atMillis, before.level());
       Keyspace keyspace =
           change.apply(
               new Keyspace(
@@ -258,7 +258,7 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
 
   /** Opens a keyspace under its plain name, with versions above all that the name has had. */
   static ClusterState open(ClusterState before, Keyspace keyspace, long atMillis) {
-    NextIds next = before.next().openingAt(atMillis);
+    NextIds next = before.next().openingAt(atMillis, before.level());
     return before
         .with(next)
         .with(before.restores().opened(keyspace.id(), atMillis))

@@ -165,7 +165,7 @@ public sealed interface LossCommand extends MetaCommand.StateChange {
       return before;
     }
     Keyspace keyspace = before.keyspace(name).orElseThrow();
-    NextIds next = before.next().openingAt(atMillis);
+    NextIds next = before.next().afterLossAt(atMillis, before.level());
     ClusterState after =
         before.with(next).with(keyspace.with(keyspace.settings().above(next.version())));
     for (ShardDescriptor shard : lost) {

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.meta;
 
 import dev.kvorum.kvnode.leaderless.Version;
+import dev.kvorum.kvnode.log.FeatureLevel;
 
 /**
  * The next ids to give out; none is given out twice (safety rule 2).
@@ -8,6 +9,7 @@ import dev.kvorum.kvnode.leaderless.Version;
  * @param keyspaces that were made since the cluster was formed: the id of the newest one
  * @param version above which the writes of the keyspace that was opened last begin
  * @param nodeNumbers that were given to nodes, for versions in leaderless keyspaces
+ * @param openedAtMillis the date of the last opening; 0 if there was none at level 6
  */
 public record NextIds(
     long replica,
@@ -15,48 +17,69 @@ public record NextIds(
     long operation,
     @OmittedIfDefault long keyspaces,
     @OmittedIfDefault long version,
-    @OmittedIfDefault long nodeNumbers) {
-  /** More than any shard gives out in a second. */
+    @OmittedIfDefault long nodeNumbers,
+    @OmittedIfDefault long openedAtMillis) {
   private static final int VERSION_BITS_PER_SECOND = 20;
 
-  private static final long VERSIONS_OF_ONE_OPENING = 1L << 32;
+  /** The step below level 6, and the reserve for shards that are lost. */
+  private static final long LARGE_STEP = 1L << 32;
 
-  /** The range of versions of 34 years, or of 262,144 keyspaces that are opened at once. */
-  private static final long VERSIONS_AHEAD_MAX = 1L << 50;
+  /** The dates of two commands may be out of order by so much, as they come from any node. */
+  private static final long DATE_ERROR_MILLIS = 64_000;
+
+  /** A shard needs more than a year for these at 100,000 writes a second. */
+  private static final long VERSIONS_OF_UNKNOWN_TIME = 1L << 42;
 
   NextIds(long replica, long shard, long operation) {
-    this(replica, shard, operation, 0, 0, 0);
+    this(replica, shard, operation, 0, 0, 0, 0);
   }
 
   NextIds afterReplicas(int given) {
-    return new NextIds(replica + given, shard, operation, keyspaces, version, nodeNumbers);
+    return new NextIds(
+        replica + given, shard, operation, keyspaces, version, nodeNumbers, openedAtMillis);
   }
 
   NextIds afterShard() {
-    return new NextIds(replica, shard + 1, operation, keyspaces, version, nodeNumbers);
+    return new NextIds(
+        replica, shard + 1, operation, keyspaces, version, nodeNumbers, openedAtMillis);
   }
 
   NextIds afterOperation() {
-    return new NextIds(replica, shard, operation + 1, keyspaces, version, nodeNumbers);
+    return new NextIds(
+        replica, shard, operation + 1, keyspaces, version, nodeNumbers, openedAtMillis);
   }
 
   NextIds afterKeyspace() {
-    return new NextIds(replica, shard, operation, keyspaces + 1, version, nodeNumbers);
+    return new NextIds(
+        replica, shard, operation, keyspaces + 1, version, nodeNumbers, openedAtMillis);
   }
 
   NextIds afterNodeNumber() {
-    return new NextIds(replica, shard, operation, keyspaces, version, nodeNumbers + 1);
+    return new NextIds(
+        replica, shard, operation, keyspaces, version, nodeNumbers + 1, openedAtMillis);
   }
 
   /** The next keyspace is opened above a version that another cluster may have given out. */
-  NextIds above(long restored) {
-    return new NextIds(
-        replica, shard, operation, keyspaces, Math.max(version, restored), nodeNumbers);
+  NextIds above(long restored, long atMillis, int level) {
+    // The time since the last opening is added to this cluster's counter, not to the backup's.
+    NextIds now = level < FeatureLevel.DATED_VERSIONS ? this : openingAt(atMillis, level);
+    return now.withVersion(Math.max(now.version, restored), now.openedAtMillis);
   }
 
-  /** Whether a cluster can have given out a version by this time. */
-  public static boolean isPossibleVersion(long version, long atMillis) {
-    return version <= versionByClock(atMillis) + VERSIONS_AHEAD_MAX;
+  /**
+   * The highest version that a restore accepts, so that a wrong number can't use up the range. Its
+   * first part holds 180 years with a thousand large steps a day. Its second part rises much faster
+   * than any counter, so a cluster that has accepted a version can restore its own later backups.
+   */
+  public static long restoredVersionMax(long atMillis, int level) {
+    return level < FeatureLevel.DATED_VERSIONS
+        ? RestoreCommand.VERSION_MAX
+        : (1L << 58) + (Math.clamp(atMillis, 0, 1L << 43) << 19);
+  }
+
+  /** More versions than a shard uses in this time. The date's versions rise twice as fast. */
+  public static long versionsIn(long millis) {
+    return versionByClock(Math.max(0, millis)) / 2;
   }
 
   private static long versionByClock(long atMillis) {
@@ -69,17 +92,31 @@ public record NextIds(
   }
 
   /**
-   * Sets {@link #version} for a keyspace that is opened now. It follows the clock, so that it is
-   * above all versions that other keyspaces have given out (safety rule A5). Where the clock isn't
-   * ahead of the last opening, nobody knows how many that keyspace has given out since.
+   * Sets {@link #version} for a keyspace that is opened now, above all versions that keyspaces have
+   * given out (safety rule A5). {@code docs/internals/time.md} explains the steps.
+   *
+   * @param level the feature level of the state that the command is applied to
    */
-  NextIds openingAt(long atMillis) {
-    return new NextIds(
-        replica,
-        shard,
-        operation,
-        keyspaces,
-        Math.max(versionByClock(atMillis), version + VERSIONS_OF_ONE_OPENING),
-        nodeNumbers);
+  NextIds openingAt(long atMillis, int level) {
+    long byClock = versionByClock(atMillis);
+    if (level < FeatureLevel.DATED_VERSIONS) {
+      return withVersion(Math.max(byClock, version + LARGE_STEP), 0);
+    }
+    long passedMillis = atMillis - openedAtMillis;
+    long step =
+        openedAtMillis == 0 || passedMillis < -DATE_ERROR_MILLIS
+            ? VERSIONS_OF_UNKNOWN_TIME
+            : versionsIn(passedMillis) + versionsIn(DATE_ERROR_MILLIS);
+    return withVersion(Math.max(byClock, version + step), atMillis);
+  }
+
+  /** After a loss of nodes the date is least certain, so the versions get a reserve (rule D5). */
+  NextIds afterLossAt(long atMillis, int level) {
+    long reserve = level < FeatureLevel.DATED_VERSIONS ? 0 : LARGE_STEP;
+    return withVersion(version + reserve, openedAtMillis).openingAt(atMillis, level);
+  }
+
+  private NextIds withVersion(long raised, long atMillis) {
+    return new NextIds(replica, shard, operation, keyspaces, raised, nodeNumbers, atMillis);
   }
 }

@@ -5,7 +5,7 @@ import dev.kvorum.kvnode.log.FeatureLevel;
 /** Commands by which a backup becomes a keyspace, and by which a keyspace replaces another. */
 public sealed interface RestoreCommand extends MetaCommand.StateChange {
 
-  /** The highest version that a backup may have, so that all versions fit a JSON number. */
+  /** The highest version that a backup may have below feature level 6. */
   long VERSION_MAX = 1L << 53;
 
   @Override
@@ -33,14 +33,13 @@ public sealed interface RestoreCommand extends MetaCommand.StateChange {
     @Override
     public ClusterState applyUnversioned(ClusterState before) {
       boolean isPossible =
-          highestVersion <= VERSION_MAX
+          highestVersion <= NextIds.restoredVersionMax(keyspace.atMillis(), before.level())
               && keyspace.fitsInto(before)
               && (replaces
                   ? before.keyspaceMadeAt(keyspace.name(), keyspace.atMillis()).isEmpty()
                   : before.isFree(keyspace.name()));
-      return isPossible
-          ? keyspace.create(before.with(before.next().above(highestVersion)), this::loading)
-          : before;
+      NextIds next = before.next().above(highestVersion, keyspace.atMillis(), before.level());
+      return isPossible ? keyspace.create(before.with(next), this::loading) : before;
     }
 
     private Keyspace loading(Keyspace made) {

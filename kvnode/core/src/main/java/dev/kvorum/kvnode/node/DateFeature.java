@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * Gives the leaders on this node a turn when they may have to log the date: when a date is agreed,
  * when it has jumped, and when the feature level allows it. A quiet shard may otherwise have no
- * turn for many seconds.
+ * turn for many seconds. It also drives the check of the date after a start.
  */
 final class DateFeature implements NodeFeature {
 
@@ -25,6 +25,7 @@ final class DateFeature implements NodeFeature {
   @Override
   public void tick(long now) {
     Optional<DateJumps> before = known;
+    node.dateCheck().tick(now);
     known =
         node.map().allows(FeatureLevel.LOGGED_DATES)
             ? node.clock().agreedDate().map(AgreedDate::jumps)

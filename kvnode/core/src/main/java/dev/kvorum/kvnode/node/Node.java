@@ -287,6 +287,7 @@ public final class Node implements AutoCloseable {
         remoteCalls,
         core.reporter(),
         core.context().clock(),
+        core.dateCheck()::isChecked,
         config.compareInterval());
   }
 

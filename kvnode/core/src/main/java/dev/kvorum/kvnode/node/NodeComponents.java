@@ -28,6 +28,7 @@ import dev.kvorum.kvnode.shard.leaderless.VersionClock;
 import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
+import dev.kvorum.kvnode.shard.route.DateCheck;
 import dev.kvorum.kvnode.shard.route.DeadlineWatch;
 import dev.kvorum.kvnode.shard.route.InFlightForwards;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
@@ -92,11 +93,17 @@ public final class NodeComponents {
       Options options)
       throws IOException {
     this.membership = membership;
-    var versions = new VersionClock(platform.disk(), platform.clock());
+
     Map<Handler, RequestHandler> handlers = new EnumMap<>(Handler.class); // complete before start()
     RequestHandler requests =
         PeerRequestKind.dispatch(kind -> Objects.requireNonNull(handlers.get(kind)));
     node = NodeServices.connect(self, platform, options, log, requests, joinQueue);
+    var versions =
+        new VersionClock(
+            platform.disk(),
+            node.clock(),
+            node.dateCheck()::state,
+            () -> node.map().allows(FeatureLevel.DATED_VERSIONS));
     var comparisons = ComparisonFeature.of(node);
     disk = new DiskFeature(node, membership);
     hosting = new HostingFeature(node, disk, comparisons.view());
@@ -234,6 +241,10 @@ public final class NodeComponents {
 
   public NodeContext context() {
     return node.context();
+  }
+
+  public DateCheck dateCheck() {
+    return node.dateCheck();
   }
 
   public NodeReporter reporter() {

@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.replica.NodeLiveness;
 import dev.kvorum.kvnode.shard.replica.NodePressure;
+import dev.kvorum.kvnode.shard.route.DateCheck;
 import dev.kvorum.kvnode.shard.route.DeadlineWatch;
 import dev.kvorum.kvnode.shard.route.InFlightForwards;
 import dev.kvorum.kvnode.shard.route.LocalShards;
@@ -27,6 +28,7 @@ record NodeServices(
     NodeWal log,
     NodeContext context,
     ClusterClock clock,
+    DateCheck dateCheck,
     PeerNetwork peers,
     MessageDispatcher dispatcher,
     NodeLiveness liveness,
@@ -78,6 +80,7 @@ record NodeServices(
         log,
         context,
         clock,
+        new DateCheck(context, peers::level),
         peers,
         dispatcher,
         liveness,

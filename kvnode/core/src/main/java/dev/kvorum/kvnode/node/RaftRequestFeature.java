@@ -29,7 +29,7 @@ record RaftRequestFeature(
     return new RaftRequestFeature(
         Map.of(Handler.FORWARDS, node.forwards().counting(forwarded)),
         new TransactionCoordinator(
-            node.context(), node.router(), node.platform().heap(), node.runId()),
+            node.context(), node.router(), node.platform().heap(), node.dateCheck(), node.runId()),
         new TransactionRecovery(node.context(), node.router(), node.liveness()::isSilent),
         new FenceCleanup(node.context(), node.router()),
         new RecordReserve(

@@ -18,6 +18,8 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.machine.ShardView;
+import dev.kvorum.kvnode.shard.machine.StateMachine;
+import dev.kvorum.kvnode.shard.machine.TimeState;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -119,11 +121,7 @@ public final class SalvagedDisk implements CutSource {
     return newest;
   }
 
-  /**
-   * Where two replicas have the same hashes, as in a merge, the one with the newer keys counts. The
-   * time of a shard may be days behind the wall clock, so a key keeps the rest of its life from
-   * when the node has stopped (safety rule B8).
-   */
+  /** Where two replicas have the same hashes, as in a merge, the one with the newer keys counts. */
   private List<CutShard> view(
       Keyspace keyspace, ClusterState state, long stoppedMillis, Consumer<String> report) {
     Map<CutShard, RaftReplica> here = new LinkedHashMap<>();
@@ -136,19 +134,30 @@ public final class SalvagedDisk implements CutSource {
     List<ShardView> taken = new ArrayList<>();
     for (CutShard shard : here.keySet().stream().sorted(HashRangeCoverage.NEWEST_FIRST).toList()) {
       for (HashRange range : coverage.claim(shard.range())) {
-        ShardView view =
-            ShardView.of(Objects.requireNonNull(here.get(shard)).machine()).orElseThrow();
+        StateMachine machine = Objects.requireNonNull(here.get(shard)).machine();
+        ShardView view = ShardView.of(machine).orElseThrow();
         taken.add(view);
         views.put(
             shard.within(range),
             new ShardViewPager(
-                view,
-                new ShardView.Selection(range, Math.max(0, stoppedMillis - shard.stampMillis()))));
+                view, new ShardView.Selection(range, dateAheadMillis(machine, stoppedMillis))));
         parts.add(shard.within(range));
       }
     }
     resolveLocks(keyspace, taken, report);
     return parts;
+  }
+
+  /**
+   * The time of a shard may be years from the date (safety rule B8). If the shard has logged no
+   * date, a key keeps at least the rest of its life from when the node has stopped.
+   */
+  private static long dateAheadMillis(StateMachine machine, long stoppedMillis) {
+    return machine
+        .keyValues()
+        .flatMap(keys -> keys.time().date())
+        .map(TimeState.LoggedDate::aheadMillis)
+        .orElse(Math.max(0, stoppedMillis - machine.stampMillis()));
   }
 
   /** Prepared writes count if this disk has their commit. Those without a decision are left out. */

@@ -9,10 +9,11 @@ class HybridClockTest {
   private static final long BEGIN_MILLIS = 1_800_000_000_000L;
   private static final long MILLI = 1_000_000;
 
-  private final HybridClock clock = new HybridClock(Version.timeAt(BEGIN_MILLIS), 0);
+  private final HybridClock clock = new HybridClock(0);
 
   private long millisAfter(long dateMillis, long nanos) {
-    return Version.millisAt(clock.read(BEGIN_MILLIS + dateMillis, nanos)) - BEGIN_MILLIS;
+    clock.observeDate(BEGIN_MILLIS + dateMillis, nanos);
+    return Version.millisAt(clock.read(nanos)) - BEGIN_MILLIS;
   }
 
   @Test
@@ -22,12 +23,14 @@ class HybridClockTest {
   }
 
   @Test
-  void behindTheDateItRunsTwiceAsFast() {
-    assertEquals(2_000, millisAfter(60_000, 1_000 * MILLI), 1);
+  void behindTheDateItCatchesUpAtOnce() {
+    assertEquals(0, millisAfter(0, 0));
+    assertEquals(60_000, millisAfter(60_000, 1_000 * MILLI), 1);
   }
 
   @Test
   void aheadOfTheDateItRunsHalfAsFastAndNeverBack() {
+    assertEquals(0, millisAfter(0, 0));
     assertEquals(500, millisAfter(-60_000, 1_000 * MILLI), 1);
     assertEquals(500, millisAfter(-60_000, 1_000 * MILLI), 1);
   }
@@ -36,13 +39,13 @@ class HybridClockTest {
   void aNewTimeIsAboveAllThatItHasGivenAndSeen() {
     long last = 0;
     for (int i = 0; i < 1_000; i++) { // all in one moment
-      long next = clock.next(BEGIN_MILLIS, 0);
+      long next = clock.next(0);
       assertTrue(next > last, next + " after " + last);
       last = next;
     }
     long other = Version.timeAt(BEGIN_MILLIS + 1_000_000);
-    clock.observe(other);
-    assertTrue(clock.next(BEGIN_MILLIS, 0) > other);
+    clock.observe(other, 0);
+    assertTrue(clock.next(0) > other);
   }
 
   @Test
@@ -54,5 +57,13 @@ class HybridClockTest {
     assertTrue(Version.firstAt(BEGIN_MILLIS) < version);
     assertTrue(version < Version.firstAt(BEGIN_MILLIS + 1));
     assertTrue(Version.of(time, 1) != Version.of(time, 2));
+  }
+
+  @Test
+  void nearTheEndOfTheRangeItOnlyCounts() {
+    long late = Version.TIME_MAX - 1_000;
+    clock.observe(late, 0);
+    clock.observe(Version.TIME_MAX + 1, 0);
+    assertEquals(late + 1, clock.next(3_600_000 * MILLI));
   }
 }

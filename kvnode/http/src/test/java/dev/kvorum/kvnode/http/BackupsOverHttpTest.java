@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.http.common.HttpOptions;
+import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
@@ -21,6 +22,7 @@ import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import dev.kvorum.kvnode.watch.WatchCursor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +30,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The requests of backups and restores, and their refusals. */
 class BackupsOverHttpTest {
@@ -196,14 +200,42 @@ class BackupsOverHttpTest {
         BEGIN.formatted("orders", false, FakeCluster.NOW_MILLIS + 1));
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {3_209_064_456_650_753L, (1L << 53) + 1, 1L << 58})
+  void aRestoreGoesOnAboveAllThatAClusterFarAheadHasWrittenSinceItsBackup(long version)
+      throws IOException {
+    long ageMillis = Duration.ofDays(30).toMillis();
+    assertAnswer(
+        201,
+        "orders",
+        "POST /admin/restores",
+        BEGIN
+            .formatted("orders", false, FakeCluster.NOW_MILLIS - ageMillis)
+            .replace(":17,", ":" + version + ","));
+    long first =
+        servers.cluster.state().keyspace("orders").orElseThrow().settings().versionsAbove();
+    assertTrue(first > version + 100 * ageMillis);
+  }
+
+  @Test
+  void aDateThatIsNotCheckedGetsIntoNoCommand() throws IOException {
+    ClusterState before = servers.cluster.state();
+    servers.cluster.isDateChecked = false;
+    servers.cluster.clockSpeed = 1_000;
+    assertAnswer(503, "no-leader", "POST /admin/restores", BEGIN.formatted("orders", false, 0));
+    assertAnswer(503, "no-leader", "PUT /admin/keyspaces/orders", "{}");
+    assertAnswer(503, "no-leader", "POST /admin/nodes/0/permit", "");
+    assertEquals(before, servers.cluster.state());
+  }
+
   @Test
   void aVersionThatNoClusterHasReachedRaisesNone() throws IOException {
     long before = servers.cluster.state().next().version();
     assertAnswer(
         409,
-        "The backup's highest version, 9007199254740992, is too high",
+        "The backup's highest version, 9223372036854775807, is too high",
         "POST /admin/restores",
-        BEGIN.formatted("orders", false, 0).replace("17", "9007199254740992"));
+        BEGIN.formatted("orders", false, 0).replace("17", "9223372036854775807"));
     assertEquals(before, servers.cluster.state().next().version());
   }
 

@@ -50,7 +50,7 @@ public final class FakeCluster {
   static final long FIRST = 7;
   static final long LAST = 102;
 
-  static final long NOW_MILLIS = 1_700_000_000_000L;
+  public static final long NOW_MILLIS = 1_700_000_000_000L;
 
   public final FakeOverviewSource overview = new FakeOverviewSource();
   final FakeBackups backups = new FakeBackups();
@@ -81,6 +81,8 @@ public final class FakeCluster {
 
   /** The date that the majority of the nodes has. */
   public volatile LongSupplier date = () -> NOW_MILLIS;
+
+  volatile boolean isDateChecked = true;
 
   private final long begun = System.nanoTime();
 
@@ -120,6 +122,7 @@ public final class FakeCluster {
               return date.getAsLong();
             }
           },
+          () -> isDateChecked,
           Optional.empty());
 
   /** Completes a move, as the balancer and the shard would. */

@@ -64,6 +64,7 @@ class PermitsTest {
                 () -> 0,
                 _ -> new Traffic(0, 0, 0, 0, 0)),
             Clock.SYSTEM,
+            () -> true,
             Optional.empty());
     var first = CompletableFuture.supplyAsync(() -> control.permits().request(FakeCluster.LAST));
     firstLooks.await();

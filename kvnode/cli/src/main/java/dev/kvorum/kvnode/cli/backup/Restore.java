@@ -18,6 +18,7 @@ import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -55,7 +56,9 @@ record Restore(
       return new RestoreTarget(
           name,
           replaced.isPresent() && conditions.isEmpty(),
-          plan.atMillis(),
+          isFromTheFuture(plan)
+              ? Instant.now().minus(Catalog.CLOCK_SKEW_MAX).toEpochMilli()
+              : plan.atMillis(),
           highestVersion,
           settings,
           conditions);
@@ -68,6 +71,11 @@ record Restore(
   record Result(RestorePlan plan, String name, String id, long rows, Optional<String> replaced) {}
 
   Result run(RestorePlan plan, Destination destination) throws IOException, DamagedBackupException {
+    if (isFromTheFuture(plan)) {
+      err.println(
+          "the backup is dated %s, in the future: its keys with a TTL live until their ends by that date"
+              .formatted(BackupSummary.time(plan.atMillis())));
+    }
     if (destination.replaced().isPresent()) {
       err.println(
           "locks that are held in keyspace %s are lost when it is replaced: a second command can take one while the first still runs"
@@ -271,5 +279,14 @@ record Restore(
 
   KeyspaceList keyspaces() {
     return admin.read(AdminRoutes.KEYSPACES.of());
+  }
+
+  /**
+   * A node refuses a backup from its future, because its own clock may be behind. If this machine
+   * also has an earlier date, the backup was made under a wrong one. The node then compares its
+   * clock with this machine's instead.
+   */
+  private static boolean isFromTheFuture(RestorePlan plan) {
+    return plan.atMillis() > Instant.now().plus(Catalog.CLOCK_SKEW_MAX).toEpochMilli();
   }
 }

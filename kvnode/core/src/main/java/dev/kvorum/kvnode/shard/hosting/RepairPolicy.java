@@ -59,7 +59,9 @@ public final class RepairPolicy {
 
   /** Counts a repair, of however many replicas. */
   public synchronized void count() {
-    begun = Stream.concat(recent(), Stream.of(clock.wallMillis())).toList();
+    // The date may be wrong now, so repairs that seem old may count again after its correction.
+    Stream<Long> kept = begun.stream().skip(Math.max(0, begun.size() - 2 * REPAIRS_MAX));
+    begun = Stream.concat(kept, Stream.of(clock.wallMillis())).toList();
     try {
       file.write(new History(begun));
     } catch (IOException e) {

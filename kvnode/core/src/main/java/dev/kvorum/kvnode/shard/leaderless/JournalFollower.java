@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Runs the {@link ReplicaCatchUp} of each leaderless replica here. It has a thread of its own, so
- * that it keeps up with the journals during a sweep of minutes.
+ * Runs the {@link ReplicaCatchUp} of each leaderless replica here, and the {@link ClockExchange}.
+ * It has a thread of its own, so that it keeps up with the journals during a sweep of minutes.
  */
 public final class JournalFollower implements Runnable {
 
@@ -22,6 +22,7 @@ public final class JournalFollower implements Runnable {
 
   private final CoordinatorContext context;
   private final Absences absences;
+  private final ClockExchange clocks;
 
   /** By replica. */
   private final Map<Long, ReplicaCatchUp> catchUps = new ConcurrentHashMap<>();
@@ -31,11 +32,13 @@ public final class JournalFollower implements Runnable {
   public JournalFollower(CoordinatorContext context, MessageDispatcher connections) {
     this.context = context;
     absences = new Absences(context.node(), connections);
+    clocks = new ClockExchange(context, connections);
   }
 
   @Override
   public void run() {
     while (!stopping) {
+      context.node().map().state().ifPresent(clocks::askDueNodes);
       Collection<RaftReplica> replicas = context.node().local().leaderlessReplicas();
       catchUps.keySet().retainAll(replicas.stream().map(RaftReplica::id).toList());
       if (context.node().map().allows(FeatureLevel.JOURNALS)) {

@@ -96,7 +96,9 @@ final class QuorumWrite implements Request<ShardDescriptor, Outcome.OfWrite> {
     long newest = 0;
     for (ReplicaReply answer : versions.answers().values()) {
       var found = (ReplicaReply.Found) answer;
-      newest = Math.max(newest, found.time());
+      if (Version.isValidTime(found.time())) {
+        newest = Math.max(newest, found.time());
+      }
       for (RegisterValue value : found.values()) {
         newest = Math.max(newest, Version.timeOf(value.version()));
       }

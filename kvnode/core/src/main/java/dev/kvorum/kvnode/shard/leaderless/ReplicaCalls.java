@@ -81,8 +81,7 @@ public final class ReplicaCalls {
     return missedWrites;
   }
 
-  private void send(
-      long to, ReplicaRequest request, long deadlineNanos, Consumer<ReplicaReply> end) {
+  void send(long to, ReplicaRequest request, long deadlineNanos, Consumer<ReplicaReply> end) {
     // The callback must not keep the request: it may outlive the client's reservation of memory.
     long shard = request.shard();
     boolean isWrite =

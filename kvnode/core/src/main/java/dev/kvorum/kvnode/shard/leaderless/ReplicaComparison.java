@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.leaderless.Round;
+import dev.kvorum.kvnode.leaderless.Version;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RegisterCommand;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
@@ -119,7 +120,7 @@ final class ReplicaComparison {
   private void countDeletions(RegisterPage page) {
     for (RegisterPage.Row row : page.rows()) {
       if (row.value().value().isEmpty()) {
-        context.versions().observe(row.value().version());
+        context.versions().observe(Version.timeOf(row.value().version()));
         deletions++;
       }
     }

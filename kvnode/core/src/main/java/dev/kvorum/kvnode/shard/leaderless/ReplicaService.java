@@ -68,7 +68,10 @@ public final class ReplicaService implements RequestHandler {
 
     ReplicaRequest request = ReplicaRequest.decode(payload);
     if (request instanceof ReplicaRequest.Store store) {
-      RegisterCommand.decode(store.command()); // otherwise the replica halts when it applies it
+      // Decoded in any case: a replica halts when it applies a command that it can't read.
+      if (RegisterCommand.decode(store.command()) instanceof RegisterCommand.Write write) {
+        write.rows().forEach(row -> versions.observe(Version.timeOf(row.value().version())));
+      }
       answer(request, answer -> reply.send(forSender(answer).encode()));
     } else {
       host.threads().execute(() -> reply(request, reply));

@@ -1,11 +1,14 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
+import dev.kvorum.kvnode.health.ClusterClock;
 import dev.kvorum.kvnode.leaderless.HybridClock;
 import dev.kvorum.kvnode.leaderless.Version;
 import dev.kvorum.kvnode.log.ChecksummedJson.ChecksumStatus;
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.meta.MetaFile;
+import dev.kvorum.kvnode.meta.OmittedIfDefault;
 import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.route.DateCheck;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -13,12 +16,15 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gives versions to this node's writes. None is given twice, whatever happens to the date: a file
  * has a time that all versions stay below, and the next start of the node begins there (rule L4). A
- * thread of its own writes that file, so that no request hangs with the disk. Thread-safe.
+ * thread of its own writes that file, so that no request hangs with the disk. {@code
+ * docs/internals/time.md} says how it follows the date. Thread-safe.
  */
 public final class VersionClock implements Runnable {
 
@@ -31,36 +37,70 @@ public final class VersionClock implements Runnable {
   private static final System.Logger LOG = System.getLogger(VersionClock.class.getName());
 
   private static final long IDLE_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long POLL_NANOS = Duration.ofMillis(10).toNanos();
+
+  /** A smaller distance from the date comes from restarts, and is gone in seconds. */
+  private static final long FAR_AHEAD_MILLIS = 5_000;
+
+  /** The file is written again when its meeting date is wrong by more. */
+  private static final long MEETING_ERROR_MILLIS = 500;
+
   private static final String FILE = "versions.json";
 
   /**
    * @param below the time that all versions of this node stay below
+   * @param meetingMillis the date that catches up with versions that are far ahead; otherwise 0
    */
-  record Limit(long below) {}
+  record Limit(long below, @OmittedIfDefault long meetingMillis) {}
 
   private final Clock clock;
+  private final Supplier<DateCheck.State> dateCheck;
+  private final BooleanSupplier mayStoreMeeting;
   private final MetaFile<Limit> file;
   private final HybridClock hybridClock;
   private volatile long limit;
+  private volatile long storedMeetingMillis;
   private volatile boolean stopping;
   private volatile @Nullable Thread writer;
+
+  /** Whether the time in which this node was down has been added by an agreed date. */
+  private boolean hasCountedDowntime;
 
   /** The time that the limit has to get above. */
   private final AtomicLong wanted = new AtomicLong();
 
   private final Set<Thread> waiting = new LinkedHashSet<>();
 
-  public VersionClock(Disk disk, Clock clock) throws IOException {
+  /**
+   * @param mayStoreMeeting whether the feature level allows the meeting date in the file
+   */
+  public VersionClock(
+      Disk disk, Clock clock, Supplier<DateCheck.State> dateCheck, BooleanSupplier mayStoreMeeting)
+      throws IOException {
     this.clock = clock;
+    this.dateCheck = dateCheck;
+    this.mayStoreMeeting = mayStoreMeeting;
     file = new MetaFile<>(disk, FILE, Limit.class, Set.of(ChecksumStatus.WHOLE));
-    limit = file.read().map(Limit::below).orElse(0L);
-    hybridClock =
-        new HybridClock(Math.max(limit, Version.timeAt(clock.wallMillis())), clock.nanos());
+    hybridClock = new HybridClock(clock.nanos());
+    Limit stored = file.read().orElse(new Limit(0, 0));
+    if (Version.isValidTime(stored.below())) {
+      limit = stored.below();
+      storedMeetingMillis = stored.meetingMillis();
+      hybridClock.observe(limit, clock.nanos());
+    } else {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          FILE + " has a time after the year 2248, from a wrong date: it is reset");
+      wanted.set(1);
+    }
   }
 
-  /** The time now, for other nodes. */
+  /** The time now, for other nodes. A date that is not agreed reaches them only with a write. */
   synchronized long time() {
-    return hybridClock.read(clock.wallMillis(), clock.nanos());
+    if (!clock.isDateGuessed()) {
+      followDate();
+    }
+    return hybridClock.read(clock.nanos());
   }
 
   /** The milliseconds since 1970 of its time, which may be ahead of the date. */
@@ -69,12 +109,18 @@ public final class VersionClock implements Runnable {
   }
 
   /**
-   * A new version, above all those that this node has given. Empty if the disk hasn't taken the
-   * limit by the deadline.
+   * A new version, above all those that this node has given. Empty if, at the deadline, the check
+   * of the date is still pending or the disk hasn't taken the limit.
    *
    * @param above a time that others have shown
    */
   OptionalLong next(long above, long nodeNumber, long deadlineNanos) {
+    while (dateCheck.get() == DateCheck.State.PENDING) {
+      if (!mayWait(deadlineNanos)) {
+        return OptionalLong.empty();
+      }
+      clock.parkNanos(this, Math.min(POLL_NANOS, deadlineNanos - clock.nanos()));
+    }
     long time = nextTime(above);
     if (time >= limit - AHEAD / 2) { // early, so that no write has to wait
       wanted.accumulateAndGet(Math.max(time, limit), Math::max);
@@ -85,23 +131,37 @@ public final class VersionClock implements Runnable {
         : OptionalLong.empty();
   }
 
-  /** A replica here has this version, which may be ahead of the date. */
-  synchronized void observe(long version) {
-    hybridClock.observe(Version.timeOf(version));
+  /** A version or another node has this time, which may be ahead of the date. */
+  synchronized void observe(long time) {
+    hybridClock.observe(time, clock.nanos());
   }
 
   private synchronized long nextTime(long above) {
-    hybridClock.observe(above);
-    return hybridClock.next(clock.wallMillis(), clock.nanos());
+    observe(above);
+    followDate();
+    return hybridClock.next(clock.nanos());
+  }
+
+  /** Clocks that are ahead run at half speed, so they are midway to the meeting date. */
+  private void followDate() {
+    boolean isAgreed = !clock.isDateGuessed();
+    long date = clock.wallMillis();
+    if (ClusterClock.isPlausible(date)) {
+      long midway = hasCountedDowntime ? date : (date + storedMeetingMillis) / 2;
+      hybridClock.observeDate(Math.max(date, midway), clock.nanos());
+      hasCountedDowntime = isAgreed;
+    }
+  }
+
+  private boolean mayWait(long deadlineNanos) {
+    return clock.nanos() - deadlineNanos < 0 && !Thread.currentThread().isInterrupted();
   }
 
   private boolean awaitLimitAbove(long time, long deadlineNanos) {
     synchronized (waiting) {
       waiting.add(Thread.currentThread());
     }
-    while (time >= limit
-        && clock.nanos() - deadlineNanos < 0
-        && !Thread.currentThread().isInterrupted()) {
+    while (time >= limit && mayWait(deadlineNanos)) {
       clock.parkNanos(this, deadlineNanos - clock.nanos());
     }
     synchronized (waiting) {
@@ -115,7 +175,11 @@ public final class VersionClock implements Runnable {
     writer = Thread.currentThread();
     while (!stopping) {
       long time = wanted.get();
-      if (time == 0 || time < limit || !raiseLimitAbove(time)) {
+      var next = new Limit(time == 0 || time < limit ? limit : time + AHEAD, meetingMillis());
+      boolean isDue =
+          next.below() > limit
+              || Math.abs(next.meetingMillis() - storedMeetingMillis) > MEETING_ERROR_MILLIS;
+      if (!isDue || !write(next)) {
         clock.parkNanos(this, IDLE_NANOS);
       }
     }
@@ -126,16 +190,25 @@ public final class VersionClock implements Runnable {
     LockSupport.unpark(writer);
   }
 
-  private boolean raiseLimitAbove(long time) {
-    long next = time + AHEAD;
+  private long meetingMillis() {
+    if (!mayStoreMeeting.getAsBoolean() || clock.isDateGuessed()) {
+      return storedMeetingMillis;
+    }
+    long millis = millis();
+    long aheadMillis = millis - clock.wallMillis();
+    return aheadMillis > FAR_AHEAD_MILLIS ? millis + aheadMillis : 0;
+  }
+
+  private boolean write(Limit next) {
     try {
-      file.write(new Limit(next));
+      file.write(next);
     } catch (IOException e) {
       LOG.log(
           System.Logger.Level.WARNING, "the limit of versions can't be written: " + e.getMessage());
       return false;
     }
-    limit = next;
+    limit = next.below();
+    storedMeetingMillis = next.meetingMillis();
     synchronized (waiting) {
       waiting.forEach(LockSupport::unpark);
     }

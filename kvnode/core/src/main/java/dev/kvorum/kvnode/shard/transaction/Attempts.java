@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.shard.transaction;
 import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
+import dev.kvorum.kvnode.shard.route.DateCheck;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.shard.route.Router;
 import java.time.Duration;
@@ -39,6 +40,7 @@ final class Attempts {
   private final NodeContext node;
   private final Router router;
 
+  private final DateCheck dateCheck;
   private final int run;
   private final AtomicLong lastNumber = new AtomicLong();
 
@@ -48,9 +50,10 @@ final class Attempts {
   private final Queue<Attempt> finished = new ConcurrentLinkedQueue<>();
   private long nextForgetNanos;
 
-  Attempts(NodeContext node, Router router, long runId) {
+  Attempts(NodeContext node, Router router, DateCheck dateCheck, long runId) {
     this.node = node;
     this.router = router;
+    this.dateCheck = dateCheck;
 
     run = Long.hashCode(runId);
     nextForgetNanos = node.clock().nanos();
@@ -58,7 +61,9 @@ final class Attempts {
 
   AttemptId begin(long keyspace, int homeHash, int serialParts) {
     // Most likely above the numbers of earlier starts; otherwise a fence tells where to go on.
-    long micros = TimeUnit.MILLISECONDS.toMicros(node.clock().wallMillis());
+    // A wrong date would stay in the fences, and make this node's attempts the youngest for good.
+    long micros =
+        dateCheck.isChecked() ? TimeUnit.MILLISECONDS.toMicros(node.clock().wallMillis()) : 0;
     long number = lastNumber.updateAndGet(last -> Math.max(last + 1, micros));
     var id = new AttemptId(node.self(), run, number, homeHash, serialParts);
     open.put(new Attempt(keyspace, id), node.clock().nanos());

@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionPart;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.route.DateCheck;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.shard.route.ResultWaiter;
 import dev.kvorum.kvnode.shard.route.Router;
@@ -40,7 +41,8 @@ public final class TransactionCoordinator {
   /**
    * @param runId differs for each start of each node
    */
-  public TransactionCoordinator(NodeContext node, Router router, HeapBudget heap, long runId) {
+  public TransactionCoordinator(
+      NodeContext node, Router router, HeapBudget heap, DateCheck dateCheck, long runId) {
     this.node = node;
     this.router = router;
     memory =
@@ -48,7 +50,7 @@ public final class TransactionCoordinator {
             heap.ledger("transaction-bytes"),
             PoolSize.ofBytes(heap.account(HeapShare.REQUESTS), BYTES_MAX, heap.requestOverdraft()),
             node.clock());
-    attempts = new Attempts(node, router, runId);
+    attempts = new Attempts(node, router, dateCheck, runId);
     stats = node.local().transactions();
   }
 

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.route.DateCheck;
 import dev.kvorum.kvnode.sim.world.SimDisk;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -28,6 +30,11 @@ class VersionClockTest {
         public long wallMillis() {
           return dateMillis;
         }
+
+        @Override
+        public boolean isDateGuessed() {
+          return false;
+        }
       };
 
   /** Otherwise replicas have two values with one version, and take them for the same (rule L4). */
@@ -36,7 +43,7 @@ class VersionClockTest {
     var random = new SplittableRandom(7);
     long last = 0;
     for (int start = 0; start < 100; start++) {
-      var versions = new VersionClock(disk, clock);
+      var versions = open(clock);
       Thread writer = Thread.ofPlatform().start(versions);
       for (int i = 0; i < 50; i++) {
         nanos += random.nextLong(2_000_000_000L);
@@ -53,23 +60,27 @@ class VersionClockTest {
 
   @Test
   void restartsDoNotDriveTheClockAhead() throws Exception {
-    var first = new VersionClock(disk, clock);
+    var first = open(clock);
     Thread writer = Thread.ofPlatform().start(first);
     first.next(0, 5, nanos + HOUR).orElseThrow();
     stop(first, writer);
     for (int start = 0; start < 10; start++) {
       dateMillis += 1_000;
-      var idle = new VersionClock(disk, clock);
+      var idle = open(clock);
       stop(idle, Thread.ofPlatform().start(idle));
     }
 
-    assertEquals(dateMillis, new VersionClock(disk, clock).millis());
+    assertEquals(dateMillis, open(clock).millis());
   }
 
   @Test
   void aDiskThatHangsHoldsNoWriteBeyondItsDeadline() throws Exception {
-    var withoutWriter = new VersionClock(disk, Clock.SYSTEM);
+    var withoutWriter = open(Clock.SYSTEM);
     assertTrue(withoutWriter.next(0, 5, System.nanoTime() + 20_000_000).isEmpty());
+  }
+
+  private VersionClock open(Clock with) throws IOException {
+    return new VersionClock(disk, with, () -> DateCheck.State.CHECKED, () -> true);
   }
 
   private static void stop(VersionClock versions, Thread writer) throws InterruptedException {

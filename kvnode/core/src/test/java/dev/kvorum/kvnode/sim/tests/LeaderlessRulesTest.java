@@ -97,18 +97,29 @@ class LeaderlessRulesTest {
   }
 
   /** A node follows its date slowly, unless it starts. */
-  private void restartWithDateAhead(SimNode node, long millis) {
+  /**
+   * A node uses its own date only while it is cut off, so it takes a write before it is back.
+   * Returns the version.
+   */
+  private long restartWithDateAhead(SimNode node, long millis) {
     node.clock().jump(millis);
     cluster.kill(node);
+    cluster.isolate(node);
     cluster.boot(node);
-    cluster.until("it takes part", () -> readHere(node, "first").isEmpty());
+    cluster.pass(4_000);
+    long version = writeToOne(node, put("first", ""));
+    assertTrue(version > 0);
+    cluster.rejoin(node);
+    return version;
   }
 
   /** Otherwise the write of a node whose date is behind disappears behind the one before it. */
   @Test
   void ruleL1_aLaterWriteStaysThoughTheDateOfItsNodeIsBehind() {
     restartWithDateAhead(cluster.node(0), HOUR_MILLIS);
+    cluster.isolate(cluster.node(1)); // otherwise it learns the time of the others in advance
     long first = write(cluster.node(0), put("k", "first"));
+    cluster.rejoin(cluster.node(1));
     long second = write(cluster.node(1), put("k", "second"));
     assertTrue(first > 0 && Long.compareUnsigned(second, first) > 0, first + " " + second);
     cluster.nodes().forEach(node -> assertEquals("second", read(node, "k")));
@@ -187,9 +198,7 @@ class LeaderlessRulesTest {
     SimNode node = cluster.node(0);
     long before = writeToOne(node, put("a", "v"));
 
-    restartWithDateAhead(node, -HOUR_MILLIS);
-
-    assertTrue(before > 0 && writeToOne(node, put("b", "v")) > before);
+    assertTrue(before > 0 && restartWithDateAhead(node, -HOUR_MILLIS) > before);
   }
 
   /** Otherwise the replicas whose clocks are behind never take it. */

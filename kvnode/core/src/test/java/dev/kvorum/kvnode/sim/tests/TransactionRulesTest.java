@@ -42,6 +42,7 @@ import dev.kvorum.kvnode.shard.route.StepResult;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -113,6 +114,36 @@ class TransactionRulesTest {
     }
     assertEquals(Set.of(true, false), committed);
     cluster.until("nothing is left", () -> tables().allMatch(TransactionTables::isEmpty));
+  }
+
+  /** The number of an attempt becomes a fence, above which its node has to go on for good. */
+  @ParameterizedTest
+  @ValueSource(longs = {-57, 1, 273})
+  void ruleA24_theDateOfAMinorityGetsIntoNoAttempt(long years) {
+    cluster.raiseLevel();
+    SimNode wrong = cluster.node(2);
+    cluster.write(wrong, putAll("first"));
+    cluster.pass(1_000);
+    wrong.clock().jump(Duration.ofDays(365 * years).toMillis());
+    cluster.kill(wrong);
+    cluster.isolate(wrong);
+    cluster.boot(wrong);
+    List<Outcome.OfWrite> answer =
+        cluster.begin(wrong, (store, until) -> store.write(DEFAULT, putAll("second"), until));
+    cluster.pass(100);
+    cluster.rejoin(wrong);
+
+    Set<AttemptId> seen = new HashSet<>();
+    cluster.until(
+        "it ends",
+        () -> {
+          seen.addAll(attempts());
+          return !answer.isEmpty();
+        });
+
+    assertInstanceOf(Outcome.Committed.class, answer.getFirst());
+    long highest = seen.stream().mapToLong(AttemptId::number).max().orElseThrow();
+    assertTrue(highest / 1_000 < cluster.node(0).clock().wallMillis() + 1_000, seen::toString);
   }
 
   @Test

@@ -108,7 +108,7 @@ final class AdminRequestResponses {
     return Answer.ok(new StopPermit(true, List.of(), Optional.of(untilMillis)));
   }
 
-  private static <A> Answer<A> notCommitted(Outcome.OfWrite how) {
+  static <A> Answer<A> notCommitted(Outcome.OfWrite how) {
     return switch (how) {
       case Outcome.NoLeader _ ->
           Answer.problem(

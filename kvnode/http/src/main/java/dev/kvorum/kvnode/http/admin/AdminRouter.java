@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.http.admin;
 
 import dev.kvorum.client.admin.AdminLevel;
 import dev.kvorum.client.admin.AdminRoute;
+import dev.kvorum.kvnode.control.UncheckedDateException;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.AllowedMethods;
 import dev.kvorum.kvnode.http.common.AuditLog;
@@ -81,8 +82,12 @@ final class AdminRouter {
   private HttpResponse call(Binding binding, String name, ServerRequest request, Caller caller) {
     var query = QueryParameters.of(request.prologue(), binding.route().parameters());
     var entry = new AuditEntry(request.prologue());
-    HttpResponse response =
-        binding.handler().apply(new AdminCall(request, caller, name, query, entry));
+    HttpResponse response;
+    try {
+      response = binding.handler().apply(new AdminCall(request, caller, name, query, entry));
+    } catch (UncheckedDateException e) {
+      return AdminRequestResponses.notCommitted(e.outcome().how()).response();
+    }
     if (!binding.route().method().equals("GET") && entry.isChange(response.status())) {
       audit.changed(
           caller.name(), request.remotePeer().address(), entry.text(), response.status().code());

@@ -88,6 +88,7 @@ final class CutService {
   }
 
   private Cut cut(JsonNode body, List<String> keyspaces) {
+    cluster.awaitDateCheck();
     if (body.path("incremental").booleanValue()) {
       return cluster.backups().cutForIncrement(keyspaces);
     }

@@ -9,7 +9,6 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
-import dev.kvorum.kvnode.meta.RestoreCommand;
 import dev.kvorum.kvnode.meta.RestoreConditions;
 import dev.kvorum.kvnode.meta.RestoreRecord;
 import dev.kvorum.kvnode.meta.RestoreRecordCommand;
@@ -70,7 +69,7 @@ final class RestoreBody {
     }
     var backup =
         new RestoreRequests.Source(
-            number(json, "atMillis", PLAN), number(json, "highestVersion", PLAN));
+            number(json, "atMillis", PLAN), number(json, "highestVersion", PLAN, Long.MAX_VALUE));
     KeyspaceRequests.Plan keyspace =
         KeyspaceService.plan(state, KeyspaceBody.ofMember(json.path("settings")));
     if (keyspace.mode() != KeyspaceMode.RAFT
@@ -179,12 +178,17 @@ final class RestoreBody {
   }
 
   private static long number(JsonNode json, String member, String form) {
+    return number(json, member, form, 1L << 53);
+  }
+
+  private static long number(JsonNode json, String member, String form, long max) {
     JsonNode value = json.path(member);
     if (!value.isIntegralNumber()
         || !value.canConvertToLong()
         || value.longValue() < 0
-        || value.longValue() > RestoreCommand.VERSION_MAX) {
-      throw JsonRequestBody.bad(member + " is a whole number from 0 to 2^53. " + form);
+        || value.longValue() > max) {
+      throw JsonRequestBody.bad(
+          "%s is a whole number from 0 to %d. %s".formatted(member, max, form));
     }
     return value.longValue();
   }

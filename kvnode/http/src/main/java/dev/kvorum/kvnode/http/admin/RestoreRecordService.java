@@ -24,7 +24,7 @@ record RestoreRecordService(ClusterControl cluster) {
     router.on(AdminRoutes.REPORT_PROGRESS, this::progress);
     router.on(
         AdminRoutes.REPORT_FAILURE,
-        call -> report(RestoreBody.failure(call.request(), cluster.nowMillis())));
+        call -> report(RestoreBody.failure(call.request(), cluster.checkedMillis())));
   }
 
   private Answer<RestoreList> list() {
@@ -33,7 +33,7 @@ record RestoreRecordService(ClusterControl cluster) {
   }
 
   private Answer<RestoreInfo> start(ServerRequest request, AuditEntry audit) {
-    RestoreRecordCommand.Start start = RestoreBody.start(request, cluster.nowMillis());
+    RestoreRecordCommand.Start start = RestoreBody.start(request, cluster.checkedMillis());
     audit.add(start.run().name() + " " + start.run().backup());
     AdminRequestOutcome outcome =
         RestoreCheck.clockBehind(start.backupAtMillis(), start.atMillis())
@@ -44,7 +44,7 @@ record RestoreRecordService(ClusterControl cluster) {
 
   private Answer<RestoreInfo> progress(AdminCall call) {
     call.audit().markUnchanged();
-    return report(RestoreBody.progress(call.request(), cluster.nowMillis()));
+    return report(RestoreBody.progress(call.request(), cluster.checkedMillis()));
   }
 
   private Answer<RestoreInfo> report(RestoreRecordCommand report) {

@@ -104,7 +104,7 @@ record UserService(ClusterControl cluster) {
   }
 
   private Answer<CreatedToken> addToken(String name, ServerRequest request, AuditEntry audit) {
-    UserBody.NewToken added = UserBody.token(request, cluster.nowMillis());
+    UserBody.NewToken added = UserBody.token(request, cluster.checkedMillis());
     TokenInfo info = UserJson.of(added.stored());
     audit.add(info);
     return answer(

@@ -102,7 +102,7 @@ public record TimeState(Optional<LoggedDate> date, List<TimeGap> gaps, long shif
     return withGaps(gaps.stream().flatMap(gap -> gap.within(range).stream()));
   }
 
-  public byte[] encode() {
+  byte[] encode() {
     WireBuffer out = new WireBuffer().u8(FORMAT).u8(date.isPresent() ? 1 : 0);
     date.ifPresent(logged -> out.u64(logged.term()).u64(logged.aheadMillis()));
     out.u32(gaps.size());
@@ -110,7 +110,7 @@ public record TimeState(Optional<LoggedDate> date, List<TimeGap> gaps, long shif
     return out.u64(shiftedVersion).done();
   }
 
-  public static TimeState decode(byte[] bytes) {
+  static TimeState decode(byte[] bytes) {
     return WireBuffer.read(
         bytes,
         "a shard's time",

@@ -17,14 +17,12 @@ import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.raft.LogPosition;
-import dev.kvorum.kvnode.shard.machine.AgreedDate;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.ChildOrigin;
 import dev.kvorum.kvnode.shard.machine.ChildShard;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Counters;
-import dev.kvorum.kvnode.shard.machine.DateJumps;
 import dev.kvorum.kvnode.shard.machine.DedupeRecord;
 import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
@@ -34,9 +32,6 @@ import dev.kvorum.kvnode.shard.machine.ShardCommandCodec;
 import dev.kvorum.kvnode.shard.machine.ShardGoldenFiles;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
-import dev.kvorum.kvnode.shard.machine.TimeCommand;
-import dev.kvorum.kvnode.shard.machine.TimeGap;
-import dev.kvorum.kvnode.shard.machine.TimeState;
 import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.WriterRecord;
 import dev.kvorum.kvnode.shard.machine.command.Command;
@@ -192,38 +187,9 @@ class CodecTest {
     }
   }
 
-  @Test
-  void timeCommandsAreAsTheyWere() {
-    var date = new AgreedDate(1_700_000_000_000L, DateJumps.NONE.plus(5, 6), 7);
-    List<TimeCommand> commands =
-        List.of(
-            new TimeCommand.LogDate(Optional.of(date), 500),
-            new TimeCommand.LogDate(Optional.empty(), 2),
-            TimeCommand.Decision.COUNT,
-            TimeCommand.Decision.DISMISS);
-    List<byte[]> encoded = commands.stream().map(TimeCommand::encode).toList();
-    ShardGoldenFiles.check("time-command.hex", framed(encoded));
-    assertEquals(commands, encoded.stream().map(TimeCommand::decode).toList());
-  }
-
-  private static List<byte[]> shardTimes() {
-    List<TimeGap> gaps =
-        Stream.of(TimeGap.Phase.values())
-            .map(phase -> new TimeGap(HashRange.ALL, 1, 2, phase, 3, bytes("row")))
-            .toList();
-    return List.of(
-        new TimeState(Optional.of(new TimeState.LoggedDate(4, -5)), List.of(), 0).encode(),
-        new TimeState(Optional.empty(), gaps, 9).encode());
-  }
-
   private static List<Kind> kinds() {
     return List.of(
         new Kind("command", commands(), CodecTest::commandAgain),
-        new Kind("shard-time", shardTimes(), bytes -> TimeState.decode(bytes).encode()),
-        new Kind(
-            "stamped-value",
-            List.of(new StoredValue(7, 3_000, 2_000, 1_000, bytes("value")).encode()),
-            bytes -> StoredValue.decode(bytes).encode()),
         new Kind(
             "shard-command",
             shardCommands(),

@@ -69,7 +69,9 @@ public record Scenario(
      * Shards with many keys and an engine on disk split and merge all the time. Their copies are
      * slow, nodes fall behind, and errors strike several nodes at once.
      */
-    INTERRUPTED(Feature.ADMINISTRATOR);
+    INTERRUPTED(Feature.ADMINISTRATOR),
+    /** Months pass, with outages and wrong dates in place of the usual clients and faults. */
+    AGED(Feature.LEADERLESS);
 
     private final Set<Feature> features;
 
@@ -179,6 +181,11 @@ public record Scenario(
   /** Whether the administrator asks for little else than other numbers of shards. */
   public boolean isMostlyResharded() {
     return streams.kind() == Kind.INTERRUPTED;
+  }
+
+  /** Whether the run skips days and months. */
+  public boolean isAged() {
+    return streams.kind() == Kind.AGED;
   }
 
   /** Whether a fault may cost a node its data: with its disk, or by a power failure. */

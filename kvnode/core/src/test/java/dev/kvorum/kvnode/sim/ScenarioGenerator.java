@@ -47,6 +47,15 @@ final class ScenarioGenerator {
   /** Half of it must hold those entries for as long as a snapshot of meta takes. */
   private static final long LOG_BYTES_HARD_MIN_WITH_COMPARISONS = 128 << 10;
 
+  /** The other features need the usual clients or faults. */
+  private static final Set<Feature> FEATURES_OF_AGED_SEEDS =
+      Set.of(
+          Feature.LEADERLESS,
+          Feature.SMALL_JOURNALS,
+          Feature.UPGRADE,
+          Feature.DISTANCES,
+          Feature.LATE_SLICES);
+
   private final Kind kind;
   private final RandomStreams streams;
   private final Set<Feature> features = EnumSet.noneOf(Feature.class);
@@ -59,6 +68,9 @@ final class ScenarioGenerator {
       if (kind.features().contains(feature) || isPossible && feature.isDrawn(streams)) {
         features.add(feature);
       }
+    }
+    if (kind == Kind.AGED) {
+      features.retainAll(FEATURES_OF_AGED_SEEDS);
     }
     if (kind == Kind.RECORDED && streams.deciding(Feature.TRANSACTIONS).nextBoolean()) {
       features.add(Feature.TRANSACTIONS);
@@ -85,7 +97,7 @@ final class ScenarioGenerator {
         keys(load),
         limits(wal),
         wal,
-        faults(shape),
+        kind == Kind.AGED ? Set.of() : faults(shape),
         streams.of("fault rate").nextLong(100 * MILLI, SECOND),
         SimFaults.Honesty.HONEST);
   }
@@ -93,7 +105,7 @@ final class ScenarioGenerator {
   /** A kind that has much other work gets few of the usual clients. */
   private int clients(SplittableRandom load) {
     return switch (kind) {
-      case LEADERLESS -> 0;
+      case LEADERLESS, AGED -> 0;
       case TRANSACTED, RECORDED, RECOVERED, INTERRUPTED -> load.nextInt(3, 4);
       case STEADY, RESHAPED, DECEIVED, BACKED_UP, COUNTED, COMPARED, ZONED -> load.nextInt(3, 11);
     };
@@ -131,6 +143,9 @@ final class ScenarioGenerator {
     }
     if (kind == Kind.LEADERLESS) {
       return random.nextInt(4) == 0 ? 3 : 4; // most with a node to which replicas can move
+    }
+    if (kind == Kind.AGED) {
+      return random.nextInt(3, 5);
     }
     // With nodes to spare a keyspace can be founded while one is cut off.
     return features.contains(Feature.KEYSPACES) || random.nextInt(8) == 0 ? 5 : 3;
@@ -225,7 +240,7 @@ final class ScenarioGenerator {
       case COUNTED -> Stream.of(coin ? Fault.RETURNING_LEADER : Fault.DEAF_FOLLOWER);
       case TRANSACTED, RECORDED -> coin ? Stream.of(Fault.WALL_JUMP) : Stream.empty();
       case INTERRUPTED -> Stream.of(Fault.SHARED_ERRORS, coin ? Fault.KILL : Fault.SLOW_BACKGROUND);
-      case STEADY, RESHAPED, BACKED_UP, COMPARED, ZONED, RECOVERED -> Stream.empty();
+      case STEADY, RESHAPED, BACKED_UP, COMPARED, ZONED, RECOVERED, AGED -> Stream.empty();
     };
   }
 }

@@ -39,6 +39,7 @@ import dev.kvorum.kvnode.sim.faults.Nemesis;
 import dev.kvorum.kvnode.sim.faults.RebuildDrill;
 import dev.kvorum.kvnode.sim.faults.RollingUpgrade;
 import dev.kvorum.kvnode.sim.faults.ZoneDrill;
+import dev.kvorum.kvnode.sim.tests.AgedRun;
 import dev.kvorum.kvnode.sim.world.SimNetwork;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.ArrayList;
@@ -203,7 +204,26 @@ public final class Simulation {
    * @param text gets a readable trace, or {@link Trace#SILENT}
    */
   public static Result run(Scenario scenario, Appendable text) {
-    return DrawnStepSizes.during(scenario.streams(), () -> new Simulation(scenario, text).run());
+    return DrawnStepSizes.during(
+        scenario.streams(),
+        () ->
+            scenario.isAged()
+                ? runAged(SimContext.of(scenario, text))
+                : new Simulation(scenario, text).run());
+  }
+
+  private static Result runAged(SimContext context) {
+    try {
+      AgedRun.run(context);
+      return resultOf(context);
+    } catch (SimFailure | RuntimeException e) {
+      throw SimFailure.at(context.now(), e);
+    }
+  }
+
+  private static Result resultOf(SimContext context) {
+    context.totals().ran(context.events().simulatedNanos(), context.events().announced());
+    return new Result(context.totals(), context.trace().digest());
   }
 
   private Result run() {
@@ -238,8 +258,7 @@ public final class Simulation {
       } else if (has(Feature.LARGE_DATA) && nemesis.hasLostNoNode()) {
         new RebuildDrill(context, nodes, nemesis, random("rebuild drill")).run();
       }
-      context.totals().ran(context.now(), context.events().announced());
-      return new Result(context.totals(), context.trace().digest());
+      return resultOf(context);
     } catch (SimFailure | RuntimeException e) {
       throw SimFailure.at(context.now(), e);
     } finally {

@@ -112,6 +112,11 @@ public final class GroupHistory {
     return log.size();
   }
 
+  /** How many terms have had a leader. */
+  int leaders() {
+    return leaderOfTerm.size();
+  }
+
   void leads(long replica, RaftStatus status) {
     Long other = leaderOfTerm.putIfAbsent(status.term(), replica);
     SimFailure.check(

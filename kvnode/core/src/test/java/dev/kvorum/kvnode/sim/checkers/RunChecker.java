@@ -100,7 +100,7 @@ public final class RunChecker {
         >= COMMITTED_MIN;
   }
 
-  private void countChanges(ClusterState map) {
+  public void countChanges(ClusterState map) {
     RunTotals runTotals = context.totals();
     for (FinishedOperation ended : map.finished()) {
       runTotals.count(

@@ -299,6 +299,12 @@ public enum Mutant {
   /** A jump of the date under running nodes counts as an outage (safety rule A25). */
   COUNTS_A_JUMP(TimeMutations.countsAJump()),
 
+  /** TTLs stand still while a cluster is off (safety rule A25). */
+  IGNORES_OUTAGES(Scenario.Kind.AGED, TimeMutations.ignoresOutages()),
+
+  /** A merge waits until the times of its shards are close (safety rule A26). */
+  WAITS_FOR_EQUAL_TIMES(Scenario.Kind.AGED, TimeMutations.waitsForEqualTimes()),
+
   /** An increment after a merge lacks the keys whose deadlines were shifted (safety rule H8). */
   SKIPS_SHIFTED_DEADLINES(Scenario.Kind.RECORDED, TimeMutations.skipsShiftedDeadlines()),
 
@@ -314,6 +320,9 @@ public enum Mutant {
 
   /** A write to a leaderless shard has a version of the node's own clock (rule L1). */
   WRITES_WITHOUT_ASKING(Scenario.Kind.LEADERLESS, LeaderlessMutations.writesWithoutAsking()),
+
+  /** A node learns only from writes that leaderless versions are ahead of the date. */
+  KEEPS_ITS_OWN_VERSION_TIME(Scenario.Kind.AGED, TimeMutations.keepsItsOwnVersionTime()),
 
   /** A leaderless replica refuses versions that are ahead of its date (rule L5). */
   REFUSES_THE_FUTURE(Scenario.Kind.LEADERLESS, LeaderlessMutations.refusesTheFuture()),

@@ -49,6 +49,26 @@ final class TimeMutations {
         CodeBuilder::lconst_0);
   }
 
+  static Mutation ignoresOutages() {
+    return Mutation.skips(
+        "shard.machine.TimeGap",
+        "measured",
+        "shard.machine.TimeGap.stampAt",
+        CodeBuilder::lconst_0);
+  }
+
+  static Mutation waitsForEqualTimes() {
+    return Mutation.skips(
+        "meta.balance.MergeClocks", "holds", "meta.ClusterState.level", CodeBuilder::iconst_5);
+  }
+
+  static Mutation keepsItsOwnVersionTime() {
+    return new Mutation(
+        "shard.leaderless.ClockExchange",
+        "askDueNodes",
+        new Mutation.Change.Body(CodeBuilder::return_));
+  }
+
   static Mutation skipsShiftedDeadlines() {
     return Mutation.skips(
         "shard.machine.IncrementRows",

@@ -79,7 +79,12 @@ public final class DirectedCluster implements AutoCloseable {
   private final ClusterState formed;
 
   DirectedCluster(Scenario scenario) {
-    context = SimContext.of(scenario, Trace.SILENT);
+    this(SimContext.of(scenario, Trace.SILENT));
+  }
+
+  DirectedCluster(SimContext context) {
+    this.context = context;
+    Scenario scenario = context.scenario();
     var random = new SplittableRandom(scenario.streams().seed());
     network = new SimNetwork(context, random.split(), nodes);
     for (int i = 0; i < scenario.shape().nodes(); i++) {

@@ -22,11 +22,17 @@ public final class EventQueue {
 
   private final PriorityQueue<Event> queue = new PriorityQueue<>();
   private long now;
+  private long skipped;
   private long announced;
 
   /** Nanoseconds since the run began: the only true time, which no node can see. */
   public long now() {
     return now;
+  }
+
+  /** The nanoseconds since the run began, without those that were skipped. */
+  public long simulatedNanos() {
+    return now - skipped;
   }
 
   /** How many events were added so far. */
@@ -42,11 +48,17 @@ public final class EventQueue {
     at(now + nanos, action);
   }
 
+  /** Lets time pass without any event. The events that were due meanwhile run late, in order. */
+  public void skip(long nanos) {
+    now += nanos;
+    skipped += nanos;
+  }
+
   /** Runs all events up to a time. */
   public void runUntil(long time) {
     while (!queue.isEmpty() && queue.peek().at <= time) {
       Event next = queue.poll();
-      now = next.at;
+      now = Math.max(now, next.at);
       next.action.run();
     }
     now = Math.max(now, time);

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.sim.world;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 
 import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -35,16 +36,17 @@ public final class SimClock implements Clock {
    * @param timer runs a task after some true time
    */
   SimClock(
-      LongSupplier trueNanos,
+      SimContext context,
       SplittableRandom random,
       long wallOffsetMillis,
       BiConsumer<Long, Runnable> timer) {
-    this.trueNanos = trueNanos;
+    trueNanos = context::now;
     this.timer = timer;
     this.wallOffsetMillis = wallOffsetMillis;
     bootedAt = trueNanos.getAsLong();
     origin = random.nextLong(Long.MAX_VALUE / 4) - Long.MAX_VALUE / 8;
-    rate = 1 + random.nextDouble(-DRIFT_MAX, DRIFT_MAX);
+    // Over a month, such a drift would hide a day of a key's life.
+    rate = context.scenario().isAged() ? 1 : 1 + random.nextDouble(-DRIFT_MAX, DRIFT_MAX);
   }
 
   @Override

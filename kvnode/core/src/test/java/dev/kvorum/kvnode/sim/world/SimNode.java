@@ -85,7 +85,7 @@ public final class SimNode {
     disk.follow(context::now);
     engines = new SimEngines(context.scenario(), new SlowReads(this, context.scenario(), random));
     shardTimeChecker = new ShardTimeChecker(context::now);
-    clock = new SimClock(context::now, random, 0, this::after);
+    clock = new SimClock(context, random, 0, this::after);
     id = format();
   }
 
@@ -254,7 +254,7 @@ public final class SimNode {
     if (state != State.DOWN) {
       return;
     }
-    clock = new SimClock(context::now, random, clock.wallOffsetMillis(), this::after);
+    clock = new SimClock(context, random, clock.wallOffsetMillis(), this::after);
     disk.faults().repair();
     state = State.OUTSIDE;
     note("boot", "");

@@ -25,9 +25,12 @@ public record HeapHistogram(String text) {
     for (int round = 0; round < 2; round++) {
       var processed = new ReferenceQueue<Object>();
       var marker = new WeakReference<>(new Object(), processed);
-      System.gc();
-      processed.remove();
-      Reference.reachabilityFence(marker);
+      try {
+        System.gc();
+        processed.remove();
+      } finally {
+        Reference.reachabilityFence(marker);
+      }
     }
     return new HeapHistogram(
         (String)

@@ -31,7 +31,7 @@ final class KeyspaceLimits {
     return inUse(state, name, shards).or(() -> withDropped(state, 1, shards, usual(state)));
   }
 
-  /** Refuses one more keyspace even for a restore; it may be one that is to replace another. */
+  /** Checks the room for a keyspace that is restored, also if it is to replace another. */
   static Optional<RequestRefusal> restore(ClusterState state, String name, int shards) {
     Limit limit = state.level() >= FeatureLevel.RESTORE_RESERVE ? WITH_RESTORES : usual(state);
     return inUse(state, name, shards).or(() -> withDropped(state, 1, shards, limit));

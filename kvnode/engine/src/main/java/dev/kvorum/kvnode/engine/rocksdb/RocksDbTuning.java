@@ -233,8 +233,7 @@ final class RocksDbTuning implements AutoCloseable {
         .setCompactionStyle(CompactionStyle.UNIVERSAL)
         .setCompactionOptionsUniversal(compaction)
         // By default RocksDB rewrites all files that are 30 days old, on all nodes at about the
-        // same
-        // time. That gains nothing: the node compacts a replica when it has garbage.
+        // same time. That gains nothing: the node compacts a replica when it has garbage.
         .setPeriodicCompactionSeconds(0)
         .setTtl(0)
         .setLevel0FileNumCompactionTrigger(RUNS)

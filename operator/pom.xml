@@ -9,6 +9,11 @@
   <artifactId>operator</artifactId>
   <name>Kvorum operator: clusters on Kubernetes</name>
 
+  <properties>
+    <!-- For GrowthLiveTest: the JVM makes no classes for method handles that become hot, and keeps no softly referenced caches. -->
+    <test.argLine>-Djava.lang.invoke.MethodHandle.CUSTOMIZE_THRESHOLD=-1 -XX:SoftRefLRUPolicyMSPerMB=0</test.argLine>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.kvorum</groupId>
@@ -78,6 +83,27 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>test-modules</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <!-- Has the histogram of the heap. -->
+          <groupId>dev.kvorum</groupId>
+          <artifactId>kvorum-client</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 
   <build>
     <finalName>operator</finalName>

@@ -66,12 +66,14 @@ public record OperatorSetup(String name, Set<String> namespaces, String leaseNam
   /** Returns an operator that isn't started yet. */
   public Operator operator(
       KubernetesClient client, NodeAdminClient admin, OperatorMetrics metrics) {
+    var cleanup = new DeletedResourceCleanup();
     Operator operator =
         new Operator(
             settings -> {
               // A watch that is refused tries again for ever, so a namespace may go and come back.
               settings
                   .withKubernetesClient(client)
+                  .withMetrics(cleanup)
                   .withCloseClientOnStop(false)
                   .withStopOnInformerErrorDuringStartup(false)
                   .withCacheSyncTimeout(FIRST_LIST);
@@ -80,7 +82,9 @@ public record OperatorSetup(String name, Set<String> namespaces, String leaseNam
                     new LeaderElectionConfiguration(LEASE, leaseNamespace, name));
               }
             });
-    operator.register(new ClusterReconciler(client, admin, name, metrics), this::setNamespaces);
+    cleanup.cover(
+        operator.register(
+            new ClusterReconciler(client, admin, name, metrics), this::setNamespaces));
     if (isKnown(client, KVKeyspace.class)) {
       operator.register(new KeyspaceReconciler(client, admin, name), this::setNamespaces);
     }
@@ -88,7 +92,8 @@ public record OperatorSetup(String name, Set<String> namespaces, String leaseNam
       operator.register(new UserReconciler(client, admin, name), this::setNamespaces);
     }
     if (isKnown(client, KVRestore.class)) {
-      operator.register(new RestoreReconciler(client, admin, name), this::setNamespaces);
+      cleanup.cover(
+          operator.register(new RestoreReconciler(client, admin, name), this::setNamespaces));
     }
     return operator;
   }

@@ -42,6 +42,10 @@ public record HeapHistogram(String text) {
                     new String[] {String[].class.getName()}));
   }
 
+  public long objects() {
+    return ROW.matcher(text).results().mapToLong(row -> Long.parseLong(row.group(1))).sum();
+  }
+
   /** The classes that have gained at least so many objects, with their gains. */
   public Map<String, Long> grownSince(HeapHistogram before, long objects) {
     Map<String, Long> gains = new TreeMap<>();

@@ -49,6 +49,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reconciles a cluster: observes it, plans, executes one step and writes the status. */
@@ -144,10 +145,19 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
   @Override
   public UpdateControl<KVCluster> reconcile(KVCluster cached, Context<KVCluster> context) {
     metrics.follow(clusters);
+    forgetDeletedClusters();
     return observer
         .current(cached)
         .map(this::reconcile)
         .orElseGet(() -> UpdateControl.<KVCluster>noUpdate().rescheduleAfter(IDLE));
+  }
+
+  /** A cluster has no finalizer, so its deletion causes no reconciliation. */
+  private void forgetDeletedClusters() {
+    Set<String> existing =
+        clusters.get().map(each -> each.getMetadata().getUid()).collect(Collectors.toSet());
+    eventPublisher.forgetAllExcept(existing);
+    serverSideApply.forgetAllExcept(existing);
   }
 
   private UpdateControl<KVCluster> reconcile(KVCluster resource) {

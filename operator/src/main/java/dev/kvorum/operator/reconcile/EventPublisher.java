@@ -11,6 +11,8 @@ import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -24,8 +26,13 @@ public final class EventPublisher {
   private final KubernetesClient client;
   private final String identity;
 
-  /** The last published text by the resource's uid, and for warnings by uid and reason. */
-  private final Map<String, String> said = new ConcurrentHashMap<>();
+  /** The last published text of each topic. */
+  private final Map<Topic, String> said = new ConcurrentHashMap<>();
+
+  /**
+   * @param warning the reason of a warning; empty for the outcomes of steps
+   */
+  private record Topic(String clusterUid, Optional<String> warning) {}
 
   public EventPublisher(KubernetesClient client, String identity) {
     this.client = client;
@@ -43,7 +50,7 @@ public final class EventPublisher {
           case WAITING, IDLE -> stepOutcome.reason();
           case DONE, REFUSED, FAILED -> stepOutcome.reason() + " " + stepOutcome.message();
         };
-    if (text.equals(said.put(metadata.getUid(), text))) {
+    if (text.equals(said.put(new Topic(metadata.getUid(), Optional.empty()), text))) {
       return;
     }
     boolean warning =
@@ -56,10 +63,15 @@ public final class EventPublisher {
   }
 
   /** Publishes a warning that is not the outcome of a step, once until its message changes. */
-  public void warn(KVCluster cluster, String reason, String message) {
-    if (!message.equals(said.put(cluster.getMetadata().getUid() + " " + reason, message))) {
+  void warn(KVCluster cluster, String reason, String message) {
+    if (!message.equals(
+        said.put(new Topic(cluster.getMetadata().getUid(), Optional.of(reason)), message))) {
       publish(cluster, Level.WARNING, reason, message);
     }
+  }
+
+  void forgetAllExcept(Set<String> clusterUids) {
+    said.keySet().removeIf(topic -> !clusterUids.contains(topic.clusterUid()));
   }
 
   /** Publishes an Event of any resource, also if it repeats the last one. */

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -29,7 +30,7 @@ final class ServerSideApply implements Applier {
   private final KubernetesClient client;
   private final Map<String, Last> applied = new ConcurrentHashMap<>();
 
-  private record Last(int hash, long nanos) {}
+  private record Last(String clusterUid, int hash, long nanos) {}
 
   ServerSideApply(KubernetesClient client) {
     this.client = client;
@@ -65,12 +66,13 @@ final class ServerSideApply implements Applier {
   /** Applies the object unless the same was applied recently. */
   @Override
   public Optional<Step.Refuse> applyUnlessRecent(KVCluster cluster, HasMetadata object) {
-    return applyUnlessRecent(object, () -> apply(cluster, object));
+    return applyUnlessRecent(cluster, object, () -> apply(cluster, object));
   }
 
   /** Does the same, and fails if the object has changed since it was observed. */
   Optional<Step.Refuse> applyUnlessRecent(KVCluster cluster, HasMetadata object, HasMetadata seen) {
     return applyUnlessRecent(
+        cluster,
         object,
         () -> {
           setPreconditions(seen, object);
@@ -89,7 +91,7 @@ final class ServerSideApply implements Applier {
   }
 
   private Optional<Step.Refuse> applyUnlessRecent(
-      HasMetadata object, Supplier<Optional<Step.Refuse>> apply) {
+      KVCluster cluster, HasMetadata object, Supplier<Optional<Step.Refuse>> apply) {
     int hash = Serialization.asJson(object).hashCode();
     Last last = applied.get(key(object));
     if (last != null
@@ -99,7 +101,7 @@ final class ServerSideApply implements Applier {
     }
     Optional<Step.Refuse> refused = apply.get();
     if (refused.isEmpty()) {
-      applied.put(key(object), new Last(hash, System.nanoTime()));
+      applied.put(key(object), new Last(cluster.getMetadata().getUid(), hash, System.nanoTime()));
     }
     return refused;
   }
@@ -112,6 +114,10 @@ final class ServerSideApply implements Applier {
     }
     remove(cluster, found);
     return Optional.empty();
+  }
+
+  void forgetAllExcept(Set<String> clusterUids) {
+    applied.values().removeIf(last -> !clusterUids.contains(last.clusterUid()));
   }
 
   private <T extends HasMetadata> void remove(KVCluster cluster, Resource<T> found) {

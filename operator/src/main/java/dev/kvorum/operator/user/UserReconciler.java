@@ -186,8 +186,9 @@ public final class UserReconciler implements Reconciler<KVUser> {
       }
       List<String> silent = UserState.silentNodes(user.getSpec().cluster(), end);
       if (!silent.isEmpty()) {
-        events.warn(
+        events.publish(
             cluster.get(),
+            Level.WARNING,
             "NodesSilent",
             "user %s is removed, but these nodes may still take its tokens: %s"
                 .formatted(user.user(), String.join(", ", silent)));

@@ -87,6 +87,10 @@ final class FakeNodes {
     return List.copyOf(changes);
   }
 
+  synchronized void forgetChanges() {
+    changes.clear();
+  }
+
   /** How often the cluster's state was read. */
   synchronized int looks() {
     return looks;

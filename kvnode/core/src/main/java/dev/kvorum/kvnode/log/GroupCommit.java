@@ -60,6 +60,7 @@ final class GroupCommit {
     int written = batch.size();
     acknowledge();
     int turned = (segments.reclaim() ? 1 : 0) + (segments.prepare() ? 1 : 0);
+    turned += segments.rollIfObsolete() ? 1 : 0;
     return copied + written + waiting.size() + turned;
   }
 

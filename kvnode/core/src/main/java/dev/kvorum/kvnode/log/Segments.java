@@ -13,6 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * damage. Only the writer uses it.
  */
 final class Segments {
+  /** A start reads so many bytes of small records in a fraction of a second. */
+  private static final long OBSOLETE_BYTES_MAX = 4 << 20;
 
   private final Disk disk;
   private final WalOptions options;
@@ -84,6 +86,23 @@ final class Segments {
   /** The size of the segments' files, without the spares. Any thread. */
   long fileBytes() {
     return fileBytes.get();
+  }
+
+  /**
+   * Ends the only segment early if seven eighths of it are obsolete, so that it can be dropped. A
+   * quiet node takes years to fill a segment, and each start would read and copy all its records.
+   */
+  boolean rollIfObsolete() throws IOException {
+    Segment last = active();
+    boolean rolls =
+        last == oldest()
+            && last.end() - last.liveBytes() > OBSOLETE_BYTES_MAX
+            && last.liveBytes() < last.end() / 8
+            && spareSegments.hasReady();
+    if (rolls) {
+      roll(0);
+    }
+    return rolls;
   }
 
   /** Ends the active segment and begins one with space for {@code bytes}. */

@@ -89,6 +89,11 @@ final class SpareSegments {
         Math.max(bytes, options.segmentBytes() / (affordsSegment() ? 1 : FULL_DISK_DIVISOR)));
   }
 
+  /** Whether {@link #take} has a segment without allocating any space. */
+  boolean hasReady() {
+    return !ready.isEmpty() && growing.isEmpty();
+  }
+
   /** Returns a file for the first segment of a log, small if there is no spare. */
   String takeSmall() throws IOException {
     return ready.isEmpty()

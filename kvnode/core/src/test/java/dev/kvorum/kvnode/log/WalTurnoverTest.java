@@ -166,6 +166,27 @@ class WalTurnoverTest {
   }
 
   @Test
+  void theOnlySegmentEndsEarlyWhenItsRecordsAreObsolete() throws IOException {
+    var quiet = new SimDisk(2);
+    WalOptions options = SMALL.withSegmentBytes(8 << 20);
+    Wal.open(quiet, options).close(); // the second start replaces the small first segment
+    wal = Wal.open(quiet, options);
+    wal.append(begin(BUSY, NOTHING));
+    wal.append(begin(IDLE, NOTHING));
+    wal.append(entries(IDLE, commands(1, 5, 3, 20), NOTHING));
+    last = 5;
+    wal.append(entries(BUSY, commands(1, 5, 1, 1 << 20), NOTHING));
+    drain(wal);
+    assertFalse(quiet.exists(Segment.pathOf(2)));
+
+    compact();
+    drain(wal);
+    quiet.crash();
+    assertFalse(quiet.exists(Segment.pathOf(1)));
+    assertEquals(5, Wal.open(quiet, options).read(IDLE, 1, Long.MAX_VALUE).size());
+  }
+
+  @Test
   void copiedEntriesDoNotTruncateLaterEntries() throws IOException {
     wal.append(begin(IDLE, NOTHING));
     wal.append(entries(IDLE, commands(1, 2, 1, 20), NOTHING));

@@ -154,8 +154,7 @@ final class Compactor {
     }
     int entriesMax = REPLAYED_ENTRIES_MAX.get();
     long base = core.status().base();
-    boolean isReplaying = core.commit() - core.applied() >= entriesMax;
-    if (isReplaying
+    if (isReplaying(core)
         || core.applied() - base < entriesMax
         || context.wal().retainedBytes(options.replica()) < machine.engine().sizeBytes()) {
       return;
@@ -164,6 +163,10 @@ final class Compactor {
     if (upTo - base >= entriesMax / 2) {
       begin(core, machine, new Checkpoint(core.appliedMark(), upTo, false));
     }
+  }
+
+  private static boolean isReplaying(RaftCore core) {
+    return core.commit() - core.applied() >= REPLAYED_ENTRIES_MAX.get();
   }
 
   /**
@@ -228,8 +231,10 @@ final class Compactor {
       case IN_SNAPSHOTS -> {
         if (machine.keyValues().filter(KeyValueMachine::isNeeded).isEmpty()) {
           underWay = true;
-          nextReplayLimitNanos =
-              context.clock().nanos() + TimeUnit.SECONDS.toNanos(SNAPSHOT_PAUSE_SECONDS.get());
+          if (!isReplaying(core)) { // the end of a replay needs a snapshot of its own
+            nextReplayLimitNanos =
+                context.clock().nanos() + TimeUnit.SECONDS.toNanos(SNAPSHOT_PAUSE_SECONDS.get());
+          }
           long bytes = engine.sizeBytes();
           snapshots.begin(
               checkpoint.mark(),

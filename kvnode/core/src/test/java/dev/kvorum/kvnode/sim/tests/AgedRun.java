@@ -196,15 +196,10 @@ public final class AgedRun {
     Outage outage = administrator.isUpgraded() ? fromLevel6 : Outage.NEVER_COUNTS;
     if (administrator.isMerging()) {
       lifetimes.allowOverdueKeys(); // a donor's deadlines are shortened one by one
-      outage = outage == Outage.COUNTS ? countedLate() : outage;
     }
     machines.stopAll();
     context.events().skip(millis * MILLI);
-    lifetimes.wasOff(millis, outage);
-  }
-
-  private Outage countedLate() {
-    return needsDecision ? Outage.QUEUED : Outage.COUNTS;
+    lifetimes.wasOff(millis, outage == Outage.COUNTS && needsDecision ? Outage.QUEUED : outage);
   }
 
   private void switchOn() {
@@ -216,14 +211,14 @@ public final class AgedRun {
   private void returnWithOneWrongDate() {
     long drawn = drawSharedErrorMillis();
     long error = drawn > 0 ? Math.max(drawn, LIMIT_MILLIS + DAY_MILLIS) : drawn;
-    switchOff(drawOutageMillis(), error > 0 ? countedLate() : Outage.MAY_COUNT);
+    switchOff(drawOutageMillis(), error > 0 ? Outage.COUNTS : Outage.MAY_COUNT);
     machines.setErrorOfAll(error);
     serveUntilDatesAreCorrected();
   }
 
   /** One clock is back in 1970, and all others differ. */
   private void returnWithoutAgreedDate() {
-    switchOff(drawOutageMillis(), countedLate());
+    switchOff(drawOutageMillis(), Outage.COUNTS);
     cluster.nodes().forEach(this::setWrongDate);
     machines.setError(machines.shuffled().getFirst(), -machines.trueDateMillis());
     serveUntilDatesAreCorrected();

@@ -77,7 +77,7 @@ class DatesProcessTest {
 
       cluster.start(2);
       ProcessCluster.await("it learns that it was removed", () -> !cluster.isRunning(2));
-      cluster.revive(2);
+      cluster.rejoin(2);
 
       cluster.awaitReady();
       assertNotEquals(away, cluster.awaitStatus(2).path("nodeId").asText());
@@ -193,7 +193,7 @@ class DatesProcessTest {
         "a sweep on node %d counts %d deletions".formatted(node, count),
         () -> {
           JsonNode sweep = cluster.status(node).findPath("sweep");
-          return sweep.hasNonNull("ageMs") && sweep.path("deletions").asInt() == count;
+          return sweep.path("current").asBoolean() && sweep.path("deletions").asInt() == count;
         });
   }
 

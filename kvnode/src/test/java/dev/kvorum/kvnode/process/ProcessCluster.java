@@ -183,6 +183,11 @@ public final class ProcessCluster implements AutoCloseable {
     start(node, processes);
   }
 
+  /** Starts a founder that was removed, so that it joins as a new node. */
+  void rejoin(int node) throws IOException {
+    start(node, processes, List.of(join()));
+  }
+
   private void start(int node, Process[] into) throws IOException {
     start(node, into, List.of(node < founders ? "--cluster-file=" + clusterFile : join()));
   }

@@ -108,7 +108,8 @@ class DatesProcessTest {
     try (ProcessCluster cluster = start("new", 1)) {
       kv(
           cluster,
-          "backup restore %s --in=%s --keyspace=orders".formatted(onlyBackup(backups), backups));
+          "backup restore %s --in=%s --keyspace=orders --wrong-date"
+              .formatted(onlyBackup(backups), backups));
       assertEquals(version, send(cluster, 0, "GET", "orders/k", "").version());
       assertTrue(send(cluster, 0, "PUT", "orders/k", "next").version() > version);
 

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.backup.BackupControl;
 import dev.kvorum.kvnode.health.KnownHealth;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.RequestRefusal;
@@ -12,6 +13,7 @@ import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.NodeControl.SafeToStop;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -284,7 +286,9 @@ public final class ClusterControl {
   }
 
   /**
-   * The date for a command, which may become durable.
+   * The date for a command, which may become durable. Among conflicting dates it is the earliest
+   * that is not before the last opening of a keyspace. Otherwise the next opening would take the
+   * error for time that has passed.
    *
    * @throws UncheckedDateException if it may still be the date of a minority
    */
@@ -293,7 +297,34 @@ public final class ClusterControl {
     if (map.state().isPresent() && !isDateChecked.getAsBoolean()) {
       throw new UncheckedDateException();
     }
-    return nowMillis();
+    return clock.conflictingDates().stream()
+        .filter(date -> date >= map.state().map(ClusterControl::lastOpeningMillis).orElse(0L))
+        .findFirst()
+        .orElseGet(this::nowMillis);
+  }
+
+  /** Until the first opening at level 6, only the keyspaces have such dates. */
+  private static long lastOpeningMillis(ClusterState state) {
+    long stored = state.next().openedAtMillis();
+    return stored != 0
+        ? stored
+        : state.keyspaces().stream().mapToLong(Keyspace::createdAtMillis).max().orElse(0);
+  }
+
+  /** The date by which credentials expire. Another node's early clock must not revive them. */
+  public long credentialsMillis() {
+    long date = nowMillis();
+    return clock.conflictingDates().isEmpty() ? date : Math.max(date, clock.ownWallMillis());
+  }
+
+  /** Refuses a request whose result would be wrong for good if the date were guessed wrongly. */
+  public Optional<RequestRefusal> dateConflict() {
+    List<Instant> dates = clock.conflictingDates().stream().map(Instant::ofEpochMilli).toList();
+    return dates.isEmpty()
+        ? Optional.empty()
+        : RequestRefusal.refuseAsConflict(
+            "this request needs the date, but the clocks of the nodes range from %s to %s: correct the wrong clock, or start the other nodes. 'kv status' shows the date of each node"
+                .formatted(dates.getFirst(), dates.getLast()));
   }
 
   /** After a start, waits a moment until this node has compared its date with the others. */

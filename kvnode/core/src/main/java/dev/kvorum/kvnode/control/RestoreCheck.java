@@ -91,7 +91,7 @@ public record RestoreCheck(ViewedReports reports, long nowMillis) {
   /** All reasons but the lack of room. */
   Optional<RequestRefusal> begin(ClusterState state, RestoreRequests.Plan plan) {
     return clockBehind(plan.backup().atMillis(), nowMillis)
-        .or(() -> impossibleVersion(plan.backup(), state.level()))
+        .or(() -> impossibleVersion(plan.backup(), state))
         .or(() -> plan.conditions().flatMap(own -> own.refusalToBegin(state, plan.name())))
         .or(
             () ->
@@ -108,14 +108,18 @@ public record RestoreCheck(ViewedReports reports, long nowMillis) {
   public static Optional<RequestRefusal> clockBehind(long backupAtMillis, long nowMillis) {
     return nowMillis < backupAtMillis
         ? refuseAsConflict(
-            "the backup is of %s, and the clock of this node says %s: correct the clock"
+            "the backup is of %s, and the clock of this node says %s: correct the clock. If the backup's date is the wrong one, use 'kv backup restore --wrong-date' without --record"
                 .formatted(Instant.ofEpochMilli(backupAtMillis), Instant.ofEpochMilli(nowMillis)))
         : Optional.empty();
   }
 
   /** All later keyspaces begin above this version, and their backups must stay restorable. */
-  private Optional<RequestRefusal> impossibleVersion(RestoreRequests.Source backup, int level) {
-    if (fits(backup, level)) {
+  private Optional<RequestRefusal> impossibleVersion(
+      RestoreRequests.Source backup, ClusterState state) {
+    boolean survivesRollback =
+        state.level() >= FeatureLevel.DATED_VERSIONS
+            || backup.highestVersion() <= state.next().versionMaxForRollback(nowMillis);
+    if (survivesRollback && fits(backup, state.level())) {
       return Optional.empty();
     }
     return refuseAsConflict(

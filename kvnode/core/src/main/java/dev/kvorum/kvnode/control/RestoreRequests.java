@@ -73,8 +73,10 @@ public final class RestoreRequests {
     }
     plans.stream().findFirst().ifPresent(this::awaitRun);
     ClusterState state = control.state().orElseThrow();
-    return check()
-        .all(state, plans)
+    RestoreCheck check = check();
+    return control
+        .dateConflict()
+        .or(() -> check.all(state, plans))
         .<AdminRequestOutcome>map(AdminRequestOutcome.Refused::new)
         .orElseGet(() -> new AdminRequestOutcome.Done(state));
   }
@@ -89,7 +91,11 @@ public final class RestoreRequests {
     RestoreCheck check = check();
     return control
         .keyspaces()
-        .create(plan.name(), plan.keyspace(), state -> check.begin(state, plan), plan::command);
+        .create(
+            plan.name(),
+            plan.keyspace(),
+            state -> control.dateConflict().or(() -> check.begin(state, plan)),
+            plan::command);
   }
 
   /** Starts a run of a recorded restore. */

@@ -46,7 +46,7 @@ public final class StopPermits {
     AdminRequestOutcome granted =
         control.submit(
             new AdminRequest(
-                state -> RequestValidation.permit(state, node, control.nowMillis()),
+                state -> RequestValidation.permit(state, node, control.checkedMillis()),
                 _ -> new GrantPermit(node, now, now + LASTS_MILLIS),
                 (_, state) ->
                     of(state, node)

@@ -26,6 +26,9 @@ public final class ClusterClock implements Clock {
   /** Two clocks agree if they differ by no more. A larger change of the agreed date is a jump. */
   public static final long TOLERANCE_MILLIS = 2_000;
 
+  /** A guess is good enough among clocks that differ by no more. */
+  private static final long CONFLICT_MILLIS = Duration.ofMinutes(5).toMillis();
+
   private static final long PLAUSIBLE_FROM = Instant.parse("2020-01-01T00:00:00Z").toEpochMilli();
   private static final long PLAUSIBLE_TO = Instant.parse("2200-01-01T00:00:00Z").toEpochMilli();
 
@@ -40,6 +43,7 @@ public final class ClusterClock implements Clock {
   private final long outageMillisMax;
   private final Map<Long, Sample> samples = new HashMap<>();
   private volatile Estimate estimate;
+  private volatile List<Sample> conflicting = List.of();
 
   /** Since when the majority has had an earlier date than the one that this node expects. */
   private OptionalLong wentBackNanos = OptionalLong.empty();
@@ -90,6 +94,13 @@ public final class ClusterClock implements Clock {
   @Override
   public boolean isDateGuessed() {
     return !estimate.wasAgreed();
+  }
+
+  @Override
+  public List<Long> conflictingDates() {
+    return isDateGuessed()
+        ? conflicting.stream().map(sample -> millisOf(nanos()) + sample.offsetMillis()).toList()
+        : List.of();
   }
 
   @Override
@@ -149,10 +160,21 @@ public final class ClusterClock implements Clock {
       return;
     }
     wentBackNanos = OptionalLong.empty();
+    conflicting = isInConflict(plausible, nodes.size()) ? plausible : List.of();
     estimate =
         estimate.wasAgreed()
             ? unconfirmed(now)
             : guess(plausible.isEmpty() ? ownOffsetMillis() : medianOffset(plausible));
+  }
+
+  /** Whether a clock is far from the median, and no majority of all nodes is near it. */
+  private static boolean isInConflict(List<Sample> sorted, int nodes) {
+    long near =
+        sorted.stream()
+            .filter(
+                sample -> Math.abs(sample.offsetMillis() - medianOffset(sorted)) <= CONFLICT_MILLIS)
+            .count();
+    return near < sorted.size() && near <= nodes / 2;
   }
 
   private static List<Sample> largestGroup(List<Sample> sorted) {

@@ -30,6 +30,9 @@ public record NextIds(
   /** A shard needs more than a year for these at 100,000 writes a second. */
   private static final long VERSIONS_OF_UNKNOWN_TIME = 1L << 42;
 
+  /** Releases before 0.6.0 restore no version that is further ahead of the date: 34 years. */
+  private static final long RELEASED_AHEAD_MAX = 1L << 50;
+
   NextIds(long replica, long shard, long operation) {
     this(replica, shard, operation, 0, 0, 0, 0);
   }
@@ -67,14 +70,25 @@ public record NextIds(
   }
 
   /**
-   * The highest version that a restore accepts, so that a wrong number can't use up the range. Its
-   * first part holds 180 years with a thousand large steps a day. Its second part rises much faster
-   * than any counter, so a cluster that has accepted a version can restore its own later backups.
+   * The highest version that a restore accepts, so that a wrong number can't use up the range. A
+   * cluster below level 6 would need 180 years to reach 2^58, even if it opened a thousand
+   * keyspaces a day. The limit also rises with the date, much faster than any counter, so a cluster
+   * that has accepted a version can restore its own later backups.
    */
   public static long restoredVersionMax(long atMillis, int level) {
     return level < FeatureLevel.DATED_VERSIONS
         ? RestoreCommand.VERSION_MAX
         : (1L << 58) + (Math.clamp(atMillis, 0, 1L << 43) << 19);
+  }
+
+  /**
+   * The highest version that a restore accepts while the cluster can still be rolled back. A higher
+   * one would make the earlier release refuse all later backups. The cluster's own versions are
+   * accepted, because they make nothing worse.
+   */
+  public long versionMaxForRollback(long atMillis) {
+    return Math.max(
+        versionByClock(atMillis) + RELEASED_AHEAD_MAX, version + VERSIONS_OF_UNKNOWN_TIME);
   }
 
   /** More versions than a shard uses in this time. The date's versions rise twice as fast. */

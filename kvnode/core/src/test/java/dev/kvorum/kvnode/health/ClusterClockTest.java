@@ -49,6 +49,19 @@ class ClusterClockTest {
   }
 
   @Test
+  void datesConflictOnlyIfTheyAreFarApartAndNoMajorityIsKnown() {
+    hear(3, 0, 5_000);
+    assertEquals(List.of(), clock.conflictingDates());
+    hear(3, 0, -DAY);
+    assertEquals(List.of(right.wallMillis() - DAY, right.wallMillis()), clock.conflictingDates());
+    hear(3, 0, -DAY, 5_000);
+    assertEquals(List.of(), clock.conflictingDates());
+    hear(3, 0, -DAY, 0);
+    hear(3, 0, -DAY, DAY);
+    assertEquals(List.of(), clock.conflictingDates());
+  }
+
+  @Test
   void aNodeThatIsCutOffCountsTheAgreedDateOnAndIgnoresItsOwnClock() {
     hear(3, 0, 0);
     pass(3_000);

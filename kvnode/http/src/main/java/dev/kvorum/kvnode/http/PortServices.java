@@ -83,7 +83,7 @@ final class PortServices {
         new Authenticator(
             cluster::state,
             security.certificates(),
-            () -> Instant.ofEpochMilli(cluster.nowMillis()));
+            () -> Instant.ofEpochMilli(cluster.credentialsMillis()));
     gate = new Gate(security.access(), authenticator, audit, metrics);
     clientResources = Listener.Resources.of(options, RequestMemory::ofClients);
     Clock clock = cluster.overview().clock();

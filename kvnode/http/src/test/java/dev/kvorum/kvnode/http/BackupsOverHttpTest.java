@@ -14,8 +14,11 @@ import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.http.common.HttpOptions;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
@@ -195,7 +198,7 @@ class BackupsOverHttpTest {
   void aBackupFromTheFutureIsRefused() throws IOException {
     assertAnswer(
         409,
-        "correct the clock",
+        "correct the clock. If the backup's date is the wrong one, use 'kv backup restore --wrong-date'",
         "POST /admin/restores",
         BEGIN.formatted("orders", false, FakeCluster.NOW_MILLIS + 1));
   }
@@ -218,6 +221,27 @@ class BackupsOverHttpTest {
   }
 
   @Test
+  void beforeTheUpgradeIsFinishedOnlyAClusterThatIsFarAheadRestoresSuchVersions()
+      throws IOException {
+    try (var old = new TestServers(HttpOptions.onAnyPort())) {
+      List<Long> nodes = old.cluster.state().nodes().stream().map(NodeInfo::id).toList();
+      old.cluster.change(new RaiseLevel(FeatureLevel.DATED_VERSIONS - 1, nodes));
+      long ahead = FakeCluster.NOW_MILLIS + Duration.ofDays(70 * 365).toMillis();
+      long version = (ahead / 1000 << 20) + 1_000_000;
+      String body =
+          BEGIN
+              .formatted("orders", false, FakeCluster.NOW_MILLIS)
+              .replace(":17,", ":" + version + ",");
+      assertEquals(409, old.admin("POST /admin/restores", body).status());
+
+      old.cluster.date = () -> ahead;
+      assertEquals(201, old.admin("PUT /admin/keyspaces/ahead", "{}").status());
+      old.cluster.date = () -> FakeCluster.NOW_MILLIS;
+      assertEquals(201, old.admin("POST /admin/restores", body).status());
+    }
+  }
+
+  @Test
   void aDateThatIsNotCheckedGetsIntoNoCommand() throws IOException {
     ClusterState before = servers.cluster.state();
     servers.cluster.isDateChecked = false;
@@ -226,6 +250,24 @@ class BackupsOverHttpTest {
     assertAnswer(503, "no-leader", "PUT /admin/keyspaces/orders", "{}");
     assertAnswer(503, "no-leader", "POST /admin/nodes/0/permit", "");
     assertEquals(before, servers.cluster.state());
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {-1_000, 1_000})
+  void amongConflictingDatesARestoreIsRefusedAndACreateLeavesNoTrace(long days) throws IOException {
+    assertAnswer(201, "", "PUT /admin/keyspaces/first", "{}");
+    long right = FakeCluster.NOW_MILLIS + 1_000;
+    long wrong = right + Duration.ofDays(days).toMillis();
+    servers.cluster.conflictingDates = List.of(Math.min(right, wrong), Math.max(right, wrong));
+
+    assertAnswer(
+        409,
+        "the clocks of the nodes",
+        "POST /admin/restores",
+        BEGIN.formatted("orders", false, 0));
+    assertAnswer(201, "", "PUT /admin/keyspaces/second", "{}");
+
+    assertEquals(right, servers.cluster.state().next().openedAtMillis());
   }
 
   @Test

@@ -82,6 +82,8 @@ public final class FakeCluster {
   /** The date that the majority of the nodes has. */
   public volatile LongSupplier date = () -> NOW_MILLIS;
 
+  public volatile List<Long> conflictingDates = List.of();
+
   volatile boolean isDateChecked = true;
 
   private final long begun = System.nanoTime();
@@ -119,7 +121,17 @@ public final class FakeCluster {
 
             @Override
             public long wallMillis() {
+              return conflictingDates.isEmpty() ? date.getAsLong() : conflictingDates.getFirst();
+            }
+
+            @Override
+            public long ownWallMillis() {
               return date.getAsLong();
+            }
+
+            @Override
+            public List<Long> conflictingDates() {
+              return conflictingDates;
             }
           },
           () -> isDateChecked,

@@ -48,6 +48,15 @@ class UsersOverHttpTest {
   }
 
   @Test
+  void amongConflictingDatesOnlyATokenWithoutALifetimeIsCreated() throws IOException {
+    servers.admin("PUT /admin/users/orders", "{}");
+    servers.cluster.conflictingDates = List.of(1_000L, FakeCluster.NOW_MILLIS);
+    String create = "POST /admin/users/orders/tokens";
+    assertEquals(409, servers.admin(create, "{\"expiresInSeconds\":60}").status());
+    assertEquals(201, servers.admin(create, "{}").status());
+  }
+
+  @Test
   void aUserIsMadeGetsATokenAndIsRemovedWithALineForEachChange() throws IOException {
     try (var audit = new CapturedLog("audit")) {
       Response made = servers.admin("PUT /admin/users/orders", RIGHTS);

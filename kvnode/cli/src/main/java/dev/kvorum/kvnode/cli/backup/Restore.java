@@ -44,19 +44,21 @@ record Restore(
   /**
    * @param replaced the id of the keyspace whose data it replaces
    * @param conditions that meta checks
+   * @param acceptsFuture whether the user has said that the backup was made under a wrong date
    */
   record Destination(
       String name,
       KeyspaceSettings settings,
       Optional<String> replaced,
-      Optional<Conditions> conditions) {
+      Optional<Conditions> conditions,
+      boolean acceptsFuture) {
     RestoreTarget body(RestorePlan plan) {
       // Leaderless writes take their versions from the key and the clock.
       long highestVersion = plan.keyspace().isLeaderless() ? 0 : plan.highestVersion();
       return new RestoreTarget(
           name,
           replaced.isPresent() && conditions.isEmpty(),
-          isFromTheFuture(plan)
+          acceptsFuture && isFromTheFuture(plan)
               ? Instant.now().minus(Catalog.CLOCK_SKEW_MAX).toEpochMilli()
               : plan.atMillis(),
           highestVersion,
@@ -71,9 +73,9 @@ record Restore(
   record Result(RestorePlan plan, String name, String id, long rows, Optional<String> replaced) {}
 
   Result run(RestorePlan plan, Destination destination) throws IOException, DamagedBackupException {
-    if (isFromTheFuture(plan)) {
+    if (destination.acceptsFuture() && isFromTheFuture(plan)) {
       err.println(
-          "the backup is dated %s, in the future: its keys with a TTL live until their ends by that date"
+          "the backup is dated %s, in the future: each TTL becomes longer by the time from now until that date"
               .formatted(BackupSummary.time(plan.atMillis())));
     }
     if (destination.replaced().isPresent()) {
@@ -282,9 +284,9 @@ record Restore(
   }
 
   /**
-   * A node refuses a backup from its future, because its own clock may be behind. If this machine
-   * also has an earlier date, the backup was made under a wrong one. The node then compares its
-   * clock with this machine's instead.
+   * A node refuses a backup from its future, because its own clock may be behind. This machine may
+   * share that clock, so only the user can say that the backup's date is the wrong one. The node
+   * then compares its clock with this machine's instead.
    */
   private static boolean isFromTheFuture(RestorePlan plan) {
     return plan.atMillis() > Instant.now().plus(Catalog.CLOCK_SKEW_MAX).toEpochMilli();

@@ -58,6 +58,11 @@ final class RestoreOptions {
       description = "Replicas of each shard. Default: see below.")
   private Optional<Integer> replicas = Optional.empty();
 
+  @Option(
+      names = "--wrong-date",
+      description = "Accept a backup that was made under a date in the future.")
+  private boolean acceptsFuture;
+
   void checkUsage() {
     if (replaces && cluster.isPresent()) {
       throw CommandFailedException.usage(
@@ -124,7 +129,8 @@ final class RestoreOptions {
         name(saved.name()),
         settings(saved, Optional.empty(), KeyspaceHistory.restored(saved, holder)),
         holder.map(KeyspaceInfo::id),
-        Optional.empty());
+        Optional.empty(),
+        acceptsFuture);
   }
 
   /**
@@ -138,7 +144,8 @@ final class RestoreOptions {
         name(saved.name()),
         settings(saved, holder, KeyspaceHistory.restored(saved, holder)),
         replaced,
-        Optional.of(conditions));
+        Optional.of(conditions),
+        acceptsFuture);
   }
 
   /**

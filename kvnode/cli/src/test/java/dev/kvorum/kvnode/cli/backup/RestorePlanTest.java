@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 /** Each hash is restored from the salvaged disk that has its newest keys. */
 class RestorePlanTest {
@@ -79,6 +80,21 @@ class RestorePlanTest {
     }
   }
 
+  @Test
+  void theNodeIsToldOfAFutureDateUnlessTheUserCallsItWrong() {
+    long tomorrow = System.currentTimeMillis() + 86_400_000;
+    RestorePlan plan = RestorePlan.of(List.of(disk("a", "0", tomorrow, shard(1, 0, END, 2, 90))));
+    assertEquals(tomorrow, sentDate(plan));
+    assertTrue(sentDate(plan, "--wrong-date") < System.currentTimeMillis());
+  }
+
+  private static long sentDate(RestorePlan plan, String... flags) {
+    return CommandLine.populateCommand(new RestoreOptions(), flags)
+        .plain(plan.keyspace(), Optional.empty())
+        .body(plan)
+        .atMillis();
+  }
+
   /** Its last version is its index. */
   private static CutShard shard(long id, long from, long to, long term, long index) {
     return new CutShard(Long.toString(id), "7", from, to, term, index, index, 0, 0);
@@ -89,6 +105,11 @@ class RestorePlanTest {
   }
 
   private static KeyspaceChain disk(String id, String keyspaceId, CutShard... shards) {
+    return disk(id, keyspaceId, 0, shards);
+  }
+
+  private static KeyspaceChain disk(
+      String id, String keyspaceId, long atMillis, CutShard... shards) {
     var contents =
         new Manifest.Contents(
             new CutKeyspace(
@@ -104,7 +125,7 @@ class RestorePlanTest {
             Manifest.SALVAGE,
             "1",
             FixedCut.CLUSTER,
-            0,
+            atMillis,
             0,
             List.of(contents),
             List.of(),

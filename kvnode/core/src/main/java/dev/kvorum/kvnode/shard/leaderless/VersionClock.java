@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -66,6 +67,12 @@ public final class VersionClock implements Runnable {
   /** Whether the time in which this node was down has been added by an agreed date. */
   private boolean hasCountedDowntime;
 
+  /** The latest guessed date that was accepted; 0 before the first. */
+  private long guessMillis;
+
+  /** When a guess was last looked at, by the monotonic clock. */
+  private long guessedAtMillis;
+
   /** The time that the limit has to get above. */
   private final AtomicLong wanted = new AtomicLong();
 
@@ -99,6 +106,8 @@ public final class VersionClock implements Runnable {
   synchronized long time() {
     if (!clock.isDateGuessed()) {
       followDate();
+    } else if (guessMillis != 0) {
+      advanceGuess(clock.wallMillis()); // so that idle time doesn't add up to room for a jump
     }
     return hybridClock.read(clock.nanos());
   }
@@ -147,10 +156,24 @@ public final class VersionClock implements Runnable {
     boolean isAgreed = !clock.isDateGuessed();
     long date = clock.wallMillis();
     if (ClusterClock.isPlausible(date)) {
+      // A node that has been alone since its start takes a corrected date at once.
+      if (!isAgreed && dateCheck.get() == DateCheck.State.CHECKED) {
+        advanceGuess(date);
+        date = Math.min(date, guessMillis);
+      }
       long midway = hasCountedDowntime ? date : (date + storedMeetingMillis) / 2;
       hybridClock.observeDate(Math.max(date, midway), clock.nanos());
       hasCountedDowntime = isAgreed;
     }
+  }
+
+  /** Takes the first guess whole, and later ones at up to double speed, so no jump spreads. */
+  private void advanceGuess(long date) {
+    long now = TimeUnit.NANOSECONDS.toMillis(clock.nanos());
+    long elapsed = Math.max(0, now - guessedAtMillis);
+    guessMillis =
+        guessMillis == 0 ? date : Math.clamp(date, guessMillis, guessMillis + 2 * elapsed);
+    guessedAtMillis = now;
   }
 
   private boolean mayWait(long deadlineNanos) {

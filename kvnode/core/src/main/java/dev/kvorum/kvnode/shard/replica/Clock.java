@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.shard.machine.AgreedDate;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
@@ -16,7 +17,7 @@ public interface Clock {
    */
   long wallMillis();
 
-  /** The date of this machine, whatever the other nodes have. Only for messages and metrics. */
+  /** The date of this machine, whatever the other nodes have. It must not become durable. */
   default long ownWallMillis() {
     return wallMillis();
   }
@@ -29,6 +30,14 @@ public interface Clock {
   /** Whether {@link #wallMillis} may be the date of a minority, as no agreed one was known yet. */
   default boolean isDateGuessed() {
     return true;
+  }
+
+  /**
+   * The dates of the nodes in rising order, while the date is guessed and they are far apart.
+   * Otherwise the list is empty.
+   */
+  default List<Long> conflictingDates() {
+    return List.of();
   }
 
   /** As {@link LockSupport#parkNanos(Object, long)}, by this clock. */

@@ -3,7 +3,9 @@ package dev.kvorum.kvnode.shard.leaderless;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.leaderless.Version;
 import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.replica.FakeClock;
 import dev.kvorum.kvnode.shard.route.DateCheck;
 import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
@@ -71,6 +73,23 @@ class VersionClockTest {
     }
 
     assertEquals(dateMillis, open(clock).millis());
+  }
+
+  @Test
+  void aGuessedDateIsTakenOnceAndThenFollowedAtDoubleSpeedAtMost() throws Exception {
+    var guessing = new FakeClock();
+    var versions = open(guessing);
+    Thread writer = Thread.ofPlatform().daemon().start(versions);
+    long first = guessing.wallMillis();
+    assertEquals(first, Version.millisOf(versions.next(0, 5, HOUR).orElseThrow()));
+    guessing.passMillis(60_000);
+    var _ = versions.time();
+
+    guessing.jumpMillis(Duration.ofDays(40 * 365).toMillis());
+    guessing.passMillis(1_000);
+
+    assertEquals(first + 62_000, Version.millisOf(versions.next(0, 5, HOUR).orElseThrow()));
+    stop(versions, writer);
   }
 
   @Test

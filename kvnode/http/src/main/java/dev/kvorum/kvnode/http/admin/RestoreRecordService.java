@@ -36,7 +36,9 @@ record RestoreRecordService(ClusterControl cluster) {
     RestoreRecordCommand.Start start = RestoreBody.start(request, cluster.checkedMillis());
     audit.add(start.run().name() + " " + start.run().backup());
     AdminRequestOutcome outcome =
-        RestoreCheck.clockBehind(start.backupAtMillis(), start.atMillis())
+        cluster
+            .dateConflict()
+            .or(() -> RestoreCheck.clockBehind(start.backupAtMillis(), start.atMillis()))
             .<AdminRequestOutcome>map(AdminRequestOutcome.Refused::new)
             .orElseGet(() -> cluster.restores().start(start));
     return answer(outcome, start.run());

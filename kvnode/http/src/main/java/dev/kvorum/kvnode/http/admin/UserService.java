@@ -11,6 +11,7 @@ import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.client.admin.UserList;
 import dev.kvorum.kvnode.access.AccessState;
 import dev.kvorum.kvnode.access.RateLimits;
+import dev.kvorum.kvnode.access.StoredToken;
 import dev.kvorum.kvnode.access.Token;
 import dev.kvorum.kvnode.access.User;
 import dev.kvorum.kvnode.control.AdminRequestOutcome;
@@ -105,6 +106,11 @@ record UserService(ClusterControl cluster) {
 
   private Answer<CreatedToken> addToken(String name, ServerRequest request, AuditEntry audit) {
     UserBody.NewToken added = UserBody.token(request, cluster.checkedMillis());
+    Optional<RequestRefusal> conflict = cluster.dateConflict();
+    if (conflict.isPresent() && added.stored().expiresAtMillis() != StoredToken.NEVER) {
+      return Answer.problem(
+          AdminRequestResponses.problem(conflict.get(), ProblemType.USER_NOT_FOUND));
+    }
     TokenInfo info = UserJson.of(added.stored());
     audit.add(info);
     return answer(

@@ -122,6 +122,14 @@ class AuthenticationTest {
   }
 
   @Test
+  void amongConflictingDatesNoExpiredTokenIsAccepted() throws IOException {
+    String request = PUT + ClosedServers.bearer(servers.token("orders", 2_000));
+    servers.ports.cluster.conflictingDates =
+        List.of(1_000L, servers.ports.cluster.date.getAsLong());
+    assertEquals(401, servers.ports.client(request, "").status());
+  }
+
+  @Test
   void aPasswordHasTheRightsOfItsTokenAndNotOfItsName() throws IOException {
     servers.user("root", AdminLevel.ALL, new Grant("default", "", List.of(Right.WRITE)));
     String header = basic("root:" + token.text());

@@ -31,7 +31,7 @@ record RaftRequestFeature(
         new TransactionCoordinator(
             node.context(), node.router(), node.platform().heap(), node.dateCheck(), node.runId()),
         new TransactionRecovery(node.context(), node.router(), node.liveness()::isSilent),
-        new FenceCleanup(node.context(), node.router()),
+        new FenceCleanup(node.context(), node.router(), node.dateCheck()),
         new RecordReserve(
             node.map(), node.router(), node.pressure(), node.platform().heap(), node.clock()),
         new ShardQueues(node.map(), node.local()::backlog, node.platform().heap(), node.clock()),

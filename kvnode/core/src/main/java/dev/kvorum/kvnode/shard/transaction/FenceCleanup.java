@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import dev.kvorum.kvnode.shard.route.DateCheck;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.shard.route.Router;
 import java.time.Duration;
@@ -21,8 +22,7 @@ import java.util.stream.Collectors;
 
 /**
  * Merges the fences of nodes that have left, in the shards that this node leads. A merge lowers no
- * fence, so an outdated map or a wrong date can only make a transaction take another attempt. Used
- * on one thread.
+ * fence, so an outdated map can only make a transaction take another attempt. Used on one thread.
  */
 public final class FenceCleanup {
   private static final long PAUSE_NANOS = Duration.ofSeconds(3).toNanos();
@@ -38,17 +38,21 @@ public final class FenceCleanup {
 
   private final NodeContext node;
   private final Router router;
+  private final DateCheck dateCheck;
   private long nextNanos;
 
-  public FenceCleanup(NodeContext node, Router router) {
+  public FenceCleanup(NodeContext node, Router router, DateCheck dateCheck) {
     this.node = node;
     this.router = router;
+    this.dateCheck = dateCheck;
     nextNanos = node.clock().nanos();
   }
 
   /** Each round also repeats the merges that have failed. */
   public void tick(long now) {
-    if (now - nextNanos < 0 || !node.map().allows(FeatureLevel.COMMON_FENCES)) {
+    if (now - nextNanos < 0
+        || !node.map().allows(FeatureLevel.COMMON_FENCES)
+        || !dateCheck.isChecked()) {
       return;
     }
     nextNanos = now + PAUSE_NANOS;

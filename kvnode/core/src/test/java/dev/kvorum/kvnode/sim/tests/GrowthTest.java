@@ -13,7 +13,6 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.node.NodePlatform;
 import dev.kvorum.kvnode.peer.PeerNetwork;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
-import dev.kvorum.kvnode.shard.replica.RecentEvents;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.ReplicaScheduler;
 import dev.kvorum.kvnode.sim.DrawnStepSizes;
@@ -61,6 +60,10 @@ class GrowthTest {
 
   /** The JSON of the id of a removed node. */
   private static final int NODE_ID_BYTES = 24;
+
+  /** These have limits that 10 N cycles don't reach: the last events, and LevelDB's caches. */
+  private static final Set<String> CLASSES_WITH_HIGH_LIMITS =
+      Set.of("RecentEvents", "MemTable", "LRUCache", "TableCache", "KeyCopyingTableCache");
 
   /** The log of an engine on disk has only its limit of bytes, which N cycles have to reach. */
   private static final ReplicaContext.Limits SHORT_LOGS =
@@ -151,10 +154,11 @@ class GrowthTest {
     };
   }
 
-  /** Leaves out the simulated world, and the last thousand events, which N cycles don't reach. */
+  /** Leaves out the simulated world, but not its wrappers around the parts of a node. */
   private static boolean isCounted(Object object) {
     return switch (object) {
-      case RecentEvents _ -> false;
+      case Object _ when CLASSES_WITH_HIGH_LIMITS.contains(object.getClass().getSimpleName()) ->
+          false;
       case StateMachine _,
           Engine _,
           EngineStore _,

@@ -110,7 +110,7 @@ class RetentionTest {
   void lastCopiesOfShortLivedKeyspacesGoAfterTheChosenTime() throws Exception {
     List<Manifest> nights = new ArrayList<>();
     for (int night = 1; night <= 12; night++) {
-      nights.add(backUpAll(24 * night, "default=0", "ci=" + night));
+      nights.add(backUpAll(24L * night, "default=0", "ci=" + night));
       repository.keep(2, Optional.of(Duration.ofDays(3)), nights.getLast(), FixedCut.SILENT);
 
       assertEquals(

@@ -116,6 +116,7 @@ final class MergePlanner {
       }
     }
     if (!MergeClocks.agree(balancerContext, pair.receiver(), pair.donor())) {
+      // The operator knows this wait by its words, as released nodes report nothing else of it.
       balancerContext.addBlocked(
           "to be merged, its time has to come close to its neighbour's: keys with a TTL would"
               + " expire too early",

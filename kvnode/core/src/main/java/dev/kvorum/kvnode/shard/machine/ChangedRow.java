@@ -122,11 +122,12 @@ record ChangedRow(Change change, long stampMillis, byte[] key) {
 
   /** Adds to the stamp of an encoded row, and to the deadline of a renewal. */
   static byte[] shifted(byte[] bytes, long millis) {
-    ByteBuffer row = WireBuffer.in(bytes.clone()).putLong(1, stampOf(bytes) + millis);
+    byte[] shifted = bytes.clone();
+    ByteBuffer row = WireBuffer.in(shifted).putLong(1, stampOf(bytes) + millis);
     if (bytes[0] == RENEWAL && row.getLong(HEADER_BYTES) != StoredValue.NEVER) {
       row.putLong(HEADER_BYTES, row.getLong(HEADER_BYTES) + millis);
     }
-    return row.array();
+    return shifted;
   }
 
   static boolean hasValueRow(byte[] bytes) {

@@ -225,7 +225,7 @@ public final class KeyValueMachine implements StateMachine {
 
   /**
    * Withdraws the state first, and then asks whether another replica needs it. That one claims this
-   * replica first, and then looks for its state ({@link #hasFrozen}). So at least one of two
+   * replica first, and then looks for its state (in {@link ReadyEntries}). So at least one of two
    * threads that do this at the same time sees the other.
    */
   @Override

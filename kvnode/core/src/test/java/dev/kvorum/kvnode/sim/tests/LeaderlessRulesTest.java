@@ -96,7 +96,6 @@ class LeaderlessRulesTest {
     };
   }
 
-  /** A node follows its date slowly, unless it starts. */
   /**
    * A node uses its own date only while it is cut off, so it takes a write before it is back.
    * Returns the version.

@@ -121,8 +121,8 @@ spec:
                     type: "integer"
                   keepDropped:
                     description: "The last backup of a dropped or replaced keyspace\
-                      \ is deleted once it is this much older than all that keep counts,\
-                      \ as 30d. Without: never."
+                      \ is deleted once it is this much older than all kept backups,\
+                      \ as 30d. Needs a backup image from 0.6.0 on. Without: never."
                     maxLength: 5
                     type: "string"
                   resources:

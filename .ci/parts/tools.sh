@@ -11,8 +11,7 @@ missing_for() {
     cluster-clients) has go gcc && has_python || echo 'Go, gcc and Python with venv' ;;
     java-17) [ -n "$(java_17)" ] || echo 'a Java 17 in /usr/lib/jvm or JAVA_HOME_17_X64' ;;
     backup-drill | process-backups) has minio || has micromamba || echo 'minio, or micromamba to fetch it' ;;
-    long-storage | process-faults | process-damage) has gcc || echo 'gcc' ;;
-    process-dates) has faketime || echo 'faketime' ;;
+    long-storage | process-faults | process-damage | process-dates) has gcc || echo 'gcc' ;;
     bench) has go || echo 'Go' ;;
     recipes) has micromamba gcc openssl || echo 'micromamba, gcc and openssl' ;;
     browser) .ci/browser there || echo 'chromium and chromedriver' ;;

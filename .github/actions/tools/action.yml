@@ -27,9 +27,6 @@ runs:
     - name: Update the lists of packages, from which .ci/promtool gets promtool
       shell: bash
       run: sudo apt-get update
-    - name: Install faketime, with which tests start nodes at other dates
-      shell: bash
-      run: sudo apt-get install -y faketime
     - name: Install k3s
       if: inputs.kubernetes == 'true'
       shell: bash

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.kvnode.cli.Typed;
+import dev.kvorum.kvnode.powerloss.Preload;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Real nodes that start at other dates, by libfaketime. */
+/** Real nodes that start at other dates, which {@code date.c} shifts. */
 @Tag("process")
 @Tag("slow")
 @Timeout(1800)
@@ -37,12 +38,10 @@ class DatesProcessTest {
 
   private String library;
 
-  /** How far the date is ahead in the processes that start from now on. */
-  private long daysAhead;
-
   @BeforeEach
   void findLibrary() throws Exception {
-    library = outputOf(new ProcessBuilder("faketime", "-m", "-f", "+0", "printenv", "LD_PRELOAD"));
+    library = Preload.library("date").toString();
+    shiftDate(0);
   }
 
   /** The node's replicas are still on the map, so the purge waits for them (rule L9). */
@@ -88,13 +87,13 @@ class DatesProcessTest {
   /** The versions are above 2^53, and the backup is dated in the future. */
   @Test
   void aBackupThatWasVerifiedUnderAWrongDateIsRestoredIntoANewCluster() throws Exception {
-    daysAhead = 230 * 365;
+    shiftDate(230 * 365);
     Path backups = folder.resolve("backups");
     long version;
     try (ProcessCluster cluster = start("old", 1)) {
       kv(cluster, "keyspaces create orders --shards=1");
       version = send(cluster, 0, "PUT", "orders/k", "v").version();
-      outputOf(
+      run(
           atDate(
               List.of(
                   "backup",
@@ -104,7 +103,7 @@ class DatesProcessTest {
     }
     assertTrue(version > 1L << 53);
 
-    daysAhead = 0;
+    shiftDate(0);
     try (ProcessCluster cluster = start("new", 1)) {
       kv(
           cluster,
@@ -123,12 +122,12 @@ class DatesProcessTest {
   @ParameterizedTest
   @ValueSource(longs = {-365, 365})
   void aSalvagedKeyKeepsItsTtlThoughItsShardBeganAtAWrongDate(long days) throws Exception {
-    daysAhead = days;
+    shiftDate(days);
     Path backups = folder.resolve("backups");
     try (ProcessCluster cluster = start("nodes", 1)) {
       send(cluster, 0, "PUT", "default/k", "v");
       cluster.stop(0);
-      daysAhead = 0;
+      shiftDate(0);
       cluster.start(0);
       cluster.awaitReady();
       send(cluster, 0, "PUT", "default/k?ttl=2h", "v");
@@ -172,7 +171,7 @@ class DatesProcessTest {
     awaitDeletions(cluster, 0, 1);
     cluster.kill(0);
     cluster.kill(1);
-    daysAhead = 30;
+    shiftDate(30);
     cluster.start(0);
     cluster.revive(1);
   }
@@ -216,25 +215,21 @@ class DatesProcessTest {
     }
   }
 
+  private void shiftDate(long days) throws IOException {
+    SickCluster.writeShift(folder.resolve("date"), Duration.ofDays(days));
+  }
+
   private ProcessBuilder atDate(List<String> words) {
     ProcessBuilder builder = PackagedNode.command(words);
-    builder
-        .environment()
-        .putAll(
-            Map.of(
-                "LD_PRELOAD", library,
-                "FAKETIME", "%+dd".formatted(daysAhead),
-                "FAKETIME_DONT_FAKE_MONOTONIC", "1",
-                "FAKETIME_FORCE_MONOTONIC_FIX", "0",
-                "NO_FAKE_STAT", "1"));
+    builder.environment().put("LD_PRELOAD", library);
+    builder.environment().put("DATE_SHIFT_FILE", folder.resolve("date").toString());
     return builder;
   }
 
-  private static String outputOf(ProcessBuilder builder) throws Exception {
+  private static void run(ProcessBuilder builder) throws Exception {
     Process process = builder.redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(0, process.waitFor(), output);
-    return output.strip();
   }
 
   private static Path onlyBackup(Path backups) throws IOException {

@@ -50,12 +50,14 @@ final class SickCluster implements AutoCloseable {
 
   /** Sets how far a node's date is ahead of the real one. The date of a running node jumps. */
   void shiftDate(int node, Duration shift) throws IOException {
+    writeShift(folder.resolve("node" + node + ".date"), shift);
+  }
+
+  /** Writes the file that {@code date.c} reads. */
+  static void writeShift(Path file, Duration shift) throws IOException {
     ByteBuffer seconds = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
     // The node has mapped this file, so it must not be truncated.
-    Files.write(
-        folder.resolve("node" + node + ".date"),
-        seconds.putLong(shift.toSeconds()).array(),
-        StandardOpenOption.CREATE);
+    Files.write(file, seconds.putLong(shift.toSeconds()).array(), StandardOpenOption.CREATE);
   }
 
   void shiftAllDates(Duration shift) throws IOException {

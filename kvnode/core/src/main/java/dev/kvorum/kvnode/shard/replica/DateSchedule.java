@@ -9,7 +9,6 @@ import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import dev.kvorum.kvnode.shard.machine.TimeCommand;
-import dev.kvorum.kvnode.shard.machine.TimeGap;
 import dev.kvorum.kvnode.shard.machine.TimeState;
 import java.time.Duration;
 import java.util.Optional;
@@ -104,13 +103,15 @@ final class DateSchedule {
     restUntilNanos = OptionalLong.empty();
   }
 
-  /** Whether this replica may have keys whose TTL has ended in a gap that is about to count. */
+  /**
+   * Whether this replica may have keys whose TTL has ended in a gap that is about to be measured.
+   * No read waits for a gap that is being counted, because that may take minutes.
+   */
   boolean mayHaveOverdueKeys() {
     TimeState time = machine.time();
     return machine.hasDeadlines()
-        && (time.nextToCount().filter(this::reachesADeadline).isPresent()
-            || !time.isDatedIn(core.term())
-                && time.mayHavePassed(earliestDeadlineMillis(), clock.wallMillis()));
+        && !time.isDatedIn(core.term())
+        && time.mayHavePassed(earliestDeadlineMillis(), clock.wallMillis());
   }
 
   /** Whether reads wait although their read index is applied. */
@@ -124,10 +125,6 @@ final class DateSchedule {
       waitUntilNanos = clock.nanos() + READ_WAIT_NANOS_MAX;
     }
     return clock.nanos() - waitUntilNanos < 0;
-  }
-
-  private boolean reachesADeadline(TimeGap gap) {
-    return earliestDeadlineMillis() - gap.millis() <= machine.stampMillis();
   }
 
   /** A frozen shard doesn't look for it, and may serve again before a granted read has run. */

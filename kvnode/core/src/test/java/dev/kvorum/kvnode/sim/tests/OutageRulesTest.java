@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.sim.tests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +15,7 @@ import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import dev.kvorum.kvnode.shard.machine.TimeCommand;
 import dev.kvorum.kvnode.shard.machine.TimeGap;
 import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.sim.Scenario;
@@ -21,6 +23,7 @@ import dev.kvorum.kvnode.sim.clients.SimClient;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -118,16 +121,29 @@ class OutageRulesTest {
     switchOff(60 * DAY);
     put("new", HOUR);
     assertRemaining("old", YEAR);
-    for (ShardDescriptor shard : cluster.shards()) {
-      SimNode leader = cluster.leaderOf(shard.id());
-      long deadline = leader.clock().nanos() + Duration.ofSeconds(5).toNanos();
-      var write =
-          new PendingWrite(decision.encode(), PendingWrite.DiskSpace.FREED, deadline, _ -> {});
-      assertTrue(leader.replica(shard.id()).orElseThrow().offer(write));
-    }
+    decide(decision);
     cluster.until("the gap is closed", () -> gaps().isEmpty());
     assertRemaining("old", decision == TimeCommand.Decision.COUNT ? YEAR - 60 * DAY : YEAR);
     assertRemaining("new", HOUR);
+  }
+
+  @Test
+  void readsGoOnWhileAnOutageIsCounted() {
+    begin();
+    for (int group = 0; group < 40; group++) {
+      List<Command.Write> puts =
+          IntStream.range(100 * group, 100 * group + 100)
+              .<Command.Write>mapToObj(number -> ScriptedLog.put("k" + number, "", DAY))
+              .toList();
+      cluster.offer(cluster.leader(), cluster.shard(), new WriteGroup(puts, Optional.empty()));
+      cluster.pass(50);
+    }
+    switchOff(60 * DAY);
+    put("new", HOUR);
+    decide(TimeCommand.Decision.COUNT);
+    cluster.until("it counts", () -> gaps().getFirst().phase() == TimeGap.Phase.COUNTING);
+    assertRemaining("new", HOUR);
+    assertFalse(gaps().isEmpty(), "the read has waited for the end");
   }
 
   @ParameterizedTest
@@ -253,6 +269,14 @@ class OutageRulesTest {
 
   private void jump(long millis) {
     cluster.nodes().forEach(node -> node.clock().jump(millis));
+  }
+
+  private void decide(TimeCommand.Decision decision) {
+    SimNode leader = cluster.leader();
+    long deadline = leader.clock().nanos() + Duration.ofSeconds(5).toNanos();
+    var write =
+        new PendingWrite(decision.encode(), PendingWrite.DiskSpace.FREED, deadline, _ -> {});
+    assertTrue(cluster.replica(leader).offer(write));
   }
 
   private void untilMerged() {

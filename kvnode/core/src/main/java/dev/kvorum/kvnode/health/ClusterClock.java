@@ -203,7 +203,8 @@ public final class ClusterClock implements Clock {
   private void follow(List<Sample> agreeing, int majority, long now) {
     long offset = medianOffset(agreeing);
     long change = estimate.wasAgreed() ? offset - estimate.offsetMillis() : 0;
-    if (change < -TOLERANCE_MILLIS && now - wentBackNanos.orElse(now) <= FRESH_NANOS) {
+    boolean hasOthers = majority > 1;
+    if (hasOthers && change < -TOLERANCE_MILLIS && now - wentBackNanos.orElse(now) <= FRESH_NANOS) {
       wentBackNanos = OptionalLong.of(wentBackNanos.orElse(now));
       estimate = unconfirmed(now);
       return;

@@ -104,6 +104,13 @@ class ClusterClockTest {
   }
 
   @Test
+  void theOnlyNodeOfAClusterAgreesOnAJumpBackAtOnce() {
+    hear(1, 0);
+    hear(1, -DAY);
+    assertEquals(right.wallMillis() - DAY, clock.agreedDate().orElseThrow().millis());
+  }
+
+  @Test
   void aJumpBackIsAgreedOnlyWhenAllEarlierAnswersAreStale() {
     hear(3, 0, 0);
     for (int ping = 0; ping <= 6; ping++) {

@@ -243,7 +243,7 @@ public record Scenario(
         balancerLimits(),
         _ -> finishUpgradeAfter(),
         sweepInterval(),
-        ClusterClock.DEFAULT_OUTAGE_LIMIT,
+        outageLimit(),
         comparisons(),
         repairs);
   }
@@ -264,6 +264,15 @@ public record Scenario(
 
   private static BalancerLimits balancerLimits(long deadAfterMillis, long deletionsKeptMillis) {
     return new BalancerLimits(deadAfterMillis, 50, 1, 8, 4, 400, 5_000, 1_000, deletionsKeptMillis);
+  }
+
+  /**
+   * The usual faults set the date of a cluster's only node and kill that node at once, which
+   * nothing can tell from an outage. So these clusters have a low limit, as the manual advises for
+   * such clocks.
+   */
+  private Duration outageLimit() {
+    return isDirected() || isAged() ? ClusterClock.DEFAULT_OUTAGE_LIMIT : Duration.ofMinutes(1);
   }
 
   /** Half of the upgrades stay open for a while, so that nodes can go back. */

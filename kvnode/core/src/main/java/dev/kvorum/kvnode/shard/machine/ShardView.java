@@ -52,12 +52,21 @@ public final class ShardView implements AutoCloseable {
   /** Empty for a replica that has no state yet. Called between two batches of the machine. */
   public static Optional<ShardView> of(StateMachine machine) {
     View view = machine.engine().view();
-    Optional<ShardState> state = view.get(EngineKeys.SHARD).map(ShardState::decode);
-    if (state.isEmpty()) {
-      view.close();
+    Optional<ShardView> taken = Optional.empty();
+    try {
+      taken =
+          view.get(EngineKeys.SHARD)
+              .map(ShardState::decode)
+              .map(
+                  state ->
+                      new ShardView(view, state, machine.keyValues().orElseThrow().transactions()));
+      return taken;
+    } finally {
+      // A store that has failed is opened again only after all its views are closed.
+      if (taken.isEmpty()) {
+        view.close();
+      }
     }
-    return state.map(
-        found -> new ShardView(view, found, machine.keyValues().orElseThrow().transactions()));
   }
 
   /** The attempts that have prepared writes here. The views of their homes know if they commit. */

@@ -227,6 +227,11 @@ public record Scenario(
     return has(Feature.LARGE_DATA) ? (10L << random("size").nextInt(5)) * MILLI / 1_000 : 0;
   }
 
+  /** Extends a timeout if the data is large: each copy of a replica then takes seconds. */
+  public long withTimeForCopies(long timeoutNanos) {
+    return (has(Feature.LARGE_DATA) ? 4 : 1) * timeoutNanos;
+  }
+
   /** Replicas try their files again, and the limit of repairs ends, within a run. */
   public RepairOptions repairs(boolean isAutomatic) {
     return new RepairOptions(

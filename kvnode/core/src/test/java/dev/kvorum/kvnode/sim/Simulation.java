@@ -293,7 +293,7 @@ public final class Simulation {
     rangeClient.ifPresent(RangeClient::stop);
     context.heldRequests().awaitEnd();
     var convergenceChecker = new ConvergenceChecker(context, nodes);
-    long deadline = context.now() + (has(Feature.LARGE_DATA) ? 4 : 1) * HEALING_NANOS_MAX;
+    long deadline = context.now() + context.scenario().withTimeForCopies(HEALING_NANOS_MAX);
     Optional<String> missing = missing(convergenceChecker);
     while (missing.isPresent()) {
       SimFailure.check(

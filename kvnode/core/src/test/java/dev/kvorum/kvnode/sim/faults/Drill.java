@@ -36,7 +36,7 @@ record Drill(
   }
 
   void until(String what, BooleanSupplier holds) {
-    long deadline = context.now() + TIMEOUT_NANOS;
+    long deadline = context.now() + context.scenario().withTimeForCopies(TIMEOUT_NANOS);
     while (!holds.getAsBoolean()) {
       SimFailure.check(context.now() < deadline, "it never comes to this: " + what, subject.get());
       context.events().runUntil(context.now() + 100 * MILLI);

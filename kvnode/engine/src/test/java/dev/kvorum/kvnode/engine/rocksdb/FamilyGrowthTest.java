@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.kvorum.kvnode.engine.disk.ReplicaName;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,7 +67,7 @@ class FamilyGrowthTest {
     return SharedDatabase.open(
         directory,
         RocksDbOptions.DEFAULT.withMemory(65 * MIB, 106 * MIB),
-        Set.of(),
+        new HashSet<>(),
         new ArrayList<>());
   }
 

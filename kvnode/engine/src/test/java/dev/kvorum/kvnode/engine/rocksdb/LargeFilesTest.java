@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -115,7 +115,7 @@ class LargeFilesTest {
         SharedDatabase.open(
             directory,
             RocksDbOptions.DEFAULT.withMemory(blockCacheBytes, writeBufferBytes),
-            Set.of(),
+            new HashSet<>(),
             handles);
     family = new ColumnFamily(NAME, database, handles.get(1));
   }

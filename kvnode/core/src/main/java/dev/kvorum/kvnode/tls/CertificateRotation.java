@@ -60,10 +60,11 @@ record CertificateRotation(
     List<TrustedCa> all = new ArrayList<>();
     files.cas().stream()
         .distinct()
-        .forEach(ca -> all.add(new TrustedCa(ca, trustedSince(ca).orElse(now), Optional.empty())));
+        .forEach(
+            ca -> all.add(new TrustedCa(ca, notAfter(now, trustedSince(ca)), Optional.empty())));
     for (TrustedCa ca : trusted) {
       if (!files.cas().contains(ca.certificate()) && !ca.isReplacedFor(overlap(), now)) {
-        Instant replacedAt = ca.replacedAt().orElse(now);
+        Instant replacedAt = notAfter(now, ca.replacedAt());
         all.add(new TrustedCa(ca.certificate(), ca.since(), Optional.of(replacedAt)));
       }
     }
@@ -71,6 +72,11 @@ record CertificateRotation(
     return now.isBefore(trusting.newestShownFrom())
         ? trusting
         : new CertificateRotation(settings, files, files, trusting.trusted());
+  }
+
+  /** A time that was noted under a wrong date may be years ahead. The wait then begins anew. */
+  private static Instant notAfter(Instant now, Optional<Instant> noted) {
+    return noted.filter(now::isAfter).orElse(now);
   }
 
   /** From when on the other nodes are taken to trust the newest certificate. */

@@ -83,6 +83,19 @@ class CertificateRotationTest {
     }
   }
 
+  @Test
+  void aRotationUnderAWrongDateEndsOnTimeAfterItsCorrection() throws Exception {
+    List<NodeCertificates> contents = contents();
+    NodeCertificates rotated = contents.get(2);
+    var thief = CertificateRotation.start(SETTINGS, contents.get(0), List.of(), BEGIN);
+    var corrected = thief.next(rotated, BEGIN.plus(Duration.ofDays(365))).next(rotated, BEGIN);
+    assertTrue(trusts(corrected, thief));
+
+    var later = corrected.next(rotated, BEGIN.plus(Duration.ofDays(2)));
+    assertEquals(rotated, later.presented());
+    assertFalse(trusts(later, thief));
+  }
+
   /** Two certificates of each CA: one with that CA alone, one with the next beside it. */
   private static List<NodeCertificates> contents() throws TlsFileException {
     List<NodeCertificates> all = new ArrayList<>();

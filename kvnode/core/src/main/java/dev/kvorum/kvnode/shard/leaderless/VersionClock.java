@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.shard.route.DateCheck;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -107,7 +108,7 @@ public final class VersionClock implements Runnable {
     if (!clock.isDateGuessed()) {
       followDate();
     } else if (guessMillis != 0) {
-      advanceGuess(clock.wallMillis()); // so that idle time doesn't add up to room for a jump
+      advanceGuess(date()); // so that idle time doesn't add up to room for a jump
     }
     return hybridClock.read(clock.nanos());
   }
@@ -154,7 +155,7 @@ public final class VersionClock implements Runnable {
   /** Clocks that are ahead run at half speed, so they are midway to the meeting date. */
   private void followDate() {
     boolean isAgreed = !clock.isDateGuessed();
-    long date = clock.wallMillis();
+    long date = date();
     if (ClusterClock.isPlausible(date)) {
       // A node that has been alone since its start takes a corrected date at once.
       if (!isAgreed && dateCheck.get() == DateCheck.State.CHECKED) {
@@ -165,6 +166,12 @@ public final class VersionClock implements Runnable {
       hybridClock.observeDate(Math.max(date, midway), clock.nanos());
       hasCountedDowntime = isAgreed;
     }
+  }
+
+  /** Of conflicting dates the earliest does least harm, because versions never go back. */
+  private long date() {
+    List<Long> conflicting = clock.conflictingDates();
+    return conflicting.isEmpty() ? clock.wallMillis() : conflicting.getFirst();
   }
 
   /** Takes the first guess whole, and later ones at up to double speed, so no jump spreads. */

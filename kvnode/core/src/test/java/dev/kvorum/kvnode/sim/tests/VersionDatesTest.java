@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.leaderless.Version;
 import dev.kvorum.kvnode.log.ChecksummedJson.ChecksumStatus;
 import dev.kvorum.kvnode.log.FeatureLevel;
@@ -77,6 +78,29 @@ class VersionDatesTest {
     wrong.clock().set();
     restart(wrong);
     cluster.nodes().forEach(node -> assertAhead(0, writeToOne(node, "corrected")));
+  }
+
+  /** Two of five nodes are a minority, but most of the three that run. */
+  @Test
+  void theDateOfAMinorityGetsIntoNoVersionWhileOtherNodesAreDown() {
+    var shape = new Scenario.Shape(5, 1, 5, EngineKind.MEMORY);
+    try (var five = DirectedCluster.of(shape, DirectedCluster.ROOMY, DirectedCluster.WAL)) {
+      five.raiseLevel();
+      five.createKeyspace(CARTS, 1, KeyspaceMode.LEADERLESS, _ -> true);
+      five.until("it serves", () -> five.isServing(CARTS));
+      five.pass(2_000);
+      five.nodes().forEach(five::kill);
+      five.nodes().subList(0, 2).forEach(node -> node.clock().jump(10 * YEAR));
+      five.nodes().subList(0, 3).forEach(five::boot);
+      five.pass(5_000);
+      for (SimNode node : five.nodes().subList(0, 3)) {
+        Outcome.OfWrite outcome =
+            five.ask(node, (store, until) -> store.writeToOne(CARTS, put("k", "v"), until));
+        long version = assertInstanceOf(Outcome.Replaced.class, outcome).version();
+        assertTrue(
+            Version.millisOf(version) < SimClock.DATE_MILLIS + DAY, "node " + node.ordinal());
+      }
+    }
   }
 
   @Tag("slow")

@@ -525,6 +525,15 @@ public enum Mutant {
   /** The locks of a lost home are dropped without being saved (safety rule D6). */
   SAVES_NO_LOCKS(Scenario.Kind.RECOVERED, RepairMutations.savesNoLocks()),
 
+  /** A node keeps a record of each replica that it has ever removed. */
+  REMEMBERS_EACH_REPLICA(Scenario.Kind.AGED, GrowthMutations.remembersEachReplica()),
+
+  /** A shard keeps a fence for each node that has ever left. */
+  KEEPS_FENCES_OF_FORMER_NODES(Scenario.Kind.AGED, GrowthMutations.keepsFencesOfFormerNodes()),
+
+  /** Meta takes a snapshot only when its log has reached the limit of bytes. */
+  REPLAYS_THE_WHOLE_LOG(Scenario.Kind.AGED, GrowthMutations.replaysTheWholeLog()),
+
   /** Disks report a force as done, but do nothing. */
   DISKS_LIE(SimFaults.Honesty.LYING),
 

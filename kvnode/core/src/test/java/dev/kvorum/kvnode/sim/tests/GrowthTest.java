@@ -75,6 +75,19 @@ class GrowthTest {
     assertNoGrowth(Event.KEYSPACES, EngineKind.MEMORY);
   }
 
+  /** A mutant needs a test of its own, so {@link #nothingGrows} alone is not enough. */
+  @Test
+  @Tag("slow")
+  void formerNodesLeaveOnlyTheirIds() {
+    assertNoGrowth(Event.NODES, EngineKind.MEMORY);
+  }
+
+  @Test
+  @Tag("slow")
+  void comparisonsDoNotProlongAStart() {
+    assertNoGrowth(Event.COMPARISONS, EngineKind.MEMORY);
+  }
+
   @Tag("slow")
   @ParameterizedTest
   @MethodSource

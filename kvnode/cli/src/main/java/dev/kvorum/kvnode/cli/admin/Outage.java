@@ -91,7 +91,8 @@ public final class Outage implements Callable<Integer> {
           ExitCode.FAILED,
           "the outages of these shards are unknown, because no leader has answered: "
               + String.join(", ", list.unknownShards()),
-          "Nothing was changed. 'kv status' says what is wrong with the shards.");
+          "This call has changed nothing, and earlier decisions stand. Try again, or ask 'kv"
+              + " status' what is wrong with the shards.");
     }
   }
 }

@@ -16,7 +16,7 @@ fetch_jacoco() { # fetch_jacoco ARTIFACT CLASSIFIER
     -DoutputDirectory="$scratch" -Dmdep.stripVersion -Dmdep.stripClassifier
 }
 
-measure_coverage() {
+part_coverage() {
   local package module classes='' inputs=() report=kvnode/core/target/coverage-reports
   fetch_jacoco agent runtime
   fetch_jacoco cli nodeps

@@ -81,11 +81,12 @@ final class ComparedPage {
             .range();
     int count = 0;
     long bytes = 0;
+    int bytesMax = BYTES_MAX.get();
     try (Cursor pairs = view.scan(new KeyRange(request.from(), NO_KEY), Direction.FORWARD)) {
       while (pairs.hasNext()) {
         KeyValue pair = pairs.next();
         if (EngineKeys.belongsTo(range, pair.key())) {
-          if (count++ == request.pairsMax() || bytes >= BYTES_MAX.get()) {
+          if (count++ == request.pairsMax() || bytes >= bytesMax) {
             return Optional.of(pair);
           }
           bytes += pair.key().length + pair.value().length;

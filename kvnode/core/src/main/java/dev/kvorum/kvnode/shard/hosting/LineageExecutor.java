@@ -89,7 +89,6 @@ record LineageExecutor(
   private Origin resume(LocalReplica local, LocalReplica source) {
     TransferringEngine engine = local.engine();
     if (engine.awaitsSource()) { // not after an attempt that found no room
-
       Engine from = checked(local, source, local.dependencyOfEngine().orElseThrow());
       engine.resume(source(from, engine.transfer().orElseThrow()));
     }
@@ -163,7 +162,7 @@ record LineageExecutor(
     LocalReplica donor = lineage.ofShard(absorb.donor()).orElseThrow();
     var keyTransfer = transferFrom(donor, absorb.frozenIndex(), absorb.range(), shiftMillis);
     LocalReplica receiver = lineage.withEngine(target).orElseThrow();
-    Dependency dependency = onDonor(absorb, batch.appliedIndex()).orElseThrow();
+    var dependency = new Dependency(donor.replica(), absorb.frozenIndex(), batch.appliedIndex());
     receiver
         .engine()
         .begin(batch, keyTransfer, source(checked(receiver, donor, dependency), keyTransfer));

@@ -275,12 +275,13 @@ final class ChangeIndex {
   void findDue(HashRange own, long version, long nowMillis) {
     oldestVersion = Long.MAX_VALUE;
     dueMillis = StoredValue.NEVER;
+    int skippedMax = SKIPPED_MAX.get();
     try (View view = engine.view();
         Cursor rows = rows(view)) {
       for (int skipped = 0; rows.hasNext(); skipped++) {
         KeyValue row = rows.next();
         int hash = EngineKeys.hashOfChange(row.key());
-        if (skipped == SKIPPED_MAX.get() || own.contains(hash)) {
+        if (skipped == skippedMax || own.contains(hash)) {
           searchFrom = row.key();
           oldestVersion =
               without(row, of(watermarks, hash, own).getValue())

@@ -70,6 +70,7 @@ final class ChangeReader {
 
   /** Reads one page from one view of the engine. */
   private final class PageReader {
+    private final int rowsReadMax = ROWS_READ_MAX.get();
     private final HashRange covered;
     private final ChangesRequest request;
     private final long stampMillis = machine.stampMillis();
@@ -171,7 +172,7 @@ final class ChangeReader {
     }
 
     private boolean isFull(int rowsRead) {
-      return rowsRead >= ROWS_READ_MAX.get()
+      return rowsRead >= rowsReadMax
           || changes.size() >= request.rowsMax()
           || bytes >= request.bytesMax();
     }

@@ -42,6 +42,7 @@ public final class RowMerge {
     List<ScanResult.Row> rows = new ArrayList<>();
     long bytes = 0;
     long leftOutBytes = 0;
+    int leftOutBytesMax = LEFT_OUT_BYTES_MAX.get();
     int unreservedBytes = 0;
     boolean isFull = false;
     for (ShardRows first = waiting.poll(); first != null; first = waiting.poll()) {
@@ -61,7 +62,7 @@ public final class RowMerge {
         isFull |=
             rows.size() >= request.rowsMax()
                 || bytes >= request.bytesMax()
-                || leftOutBytes >= LEFT_OUT_BYTES_MAX.get();
+                || leftOutBytes >= leftOutBytesMax;
         if (isFull && !waiting.isEmpty() && !projection.hasFolders()) {
           continue; // another shard shows that there is more
         }

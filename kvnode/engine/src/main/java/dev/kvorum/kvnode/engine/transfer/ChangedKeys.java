@@ -15,6 +15,7 @@ final class ChangedKeys {
   /** Above this limit the slice is discarded and searched again, to bound the memory. */
   private static final StepSize KEYS_MAX = new StepSize("keys changed during a slice", 100_000, 4);
 
+  private final int keysMax = KEYS_MAX.get();
   private final Set<ByteBuffer> keys = new HashSet<>();
 
   void add(Batch batch) {
@@ -26,7 +27,7 @@ final class ChangedKeys {
   }
 
   boolean isWithinBounds() {
-    return keys.size() < KEYS_MAX.get();
+    return keys.size() < keysMax;
   }
 
   boolean contains(byte[] key) {

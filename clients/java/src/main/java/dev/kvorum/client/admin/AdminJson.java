@@ -37,6 +37,7 @@ public final class AdminJson {
           Map.entry(KeyspaceList.class, KeyspaceList::new),
           Map.entry(LeaderTransfer.class, LeaderTransfer::new),
           Map.entry(LossInfo.class, LossInfo::new),
+          Map.entry(SurvivorInfo.class, SurvivorInfo::new),
           Map.entry(OperationInfo.class, OperationInfo::new),
           Map.entry(OperationList.class, OperationList::new),
           Map.entry(OutageList.class, OutageList::new),

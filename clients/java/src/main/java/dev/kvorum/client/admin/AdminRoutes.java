@@ -144,16 +144,26 @@ public final class AdminRoutes {
   public static final AdminRoute<LostShards, ResourceId> FENCE_LOST_SHARDS =
       route(
           "POST /admin/keyspaces/{name}/lost/fence", ALL, LostShards.class, ResourceId.class, "id");
-  public static final AdminRoute<LostShards, ResourceId> REPLACE_LOST_SHARDS =
+  public static final AdminRoute<Void, SurvivorInfo> SURVIVORS =
+      route("GET /admin/keyspaces/{name}/survivors", VIEW, Void.class, SurvivorInfo.class, "parts");
+  public static final AdminRoute<LostShards, ResourceId> CHOOSE_SURVIVORS =
       route(
-          "POST /admin/keyspaces/{name}/lost/replace",
+          "POST /admin/keyspaces/{name}/lost/choose",
           ALL,
           LostShards.class,
           ResourceId.class,
           "id");
+  public static final AdminRoute<LostShards, ResourceId> REPLACE_LOST_SHARDS =
+      route(
+              "POST /admin/keyspaces/{name}/lost/replace",
+              ALL,
+              LostShards.class,
+              ResourceId.class,
+              "id")
+          .withParameters("sources");
   public static final AdminRoute<Void, UndecidedWrites> UNDECIDED_WRITES =
       route("GET /admin/undecided/{name}", ALL, Void.class, UndecidedWrites.class, "writes")
-          .withParameters("shards", "cursor");
+          .withParameters("shards", "sources", "cursor");
 
   public static final AdminRoute<Void, UserList> USERS =
       route("GET /admin/users", VIEW, Void.class, UserList.class, "users");

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.backup;
 import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.ShardLoss;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.LockPage;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -53,9 +54,12 @@ public interface BackupControl {
       Keyspace keyspace, List<BackupRow> rows, Optional<ByteProgress> progress);
 
   /**
-   * Reads prepared writes that the fenced shards of a keyspace were to decide.
+   * Reads prepared writes whose outcome is lost with the fenced shards of a keyspace.
    *
    * @throws CutRefusedException if the shard at the cursor doesn't answer
    */
   LockPage undecided(ClusterState state, Keyspace keyspace, String cursor);
+
+  /** Asks the nodes what is left of the lost shards of a keyspace with Raft. It changes nothing. */
+  RecoveryPlan planRecovery(ClusterState state, ShardLoss loss);
 }

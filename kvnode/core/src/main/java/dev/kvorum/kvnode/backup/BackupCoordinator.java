@@ -3,10 +3,9 @@ package dev.kvorum.kvnode.backup;
 import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.PartitionKey;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.ShardLoss;
 import dev.kvorum.kvnode.meta.ShardTiles;
 import dev.kvorum.kvnode.shard.leaderless.LeaderlessStore;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
@@ -21,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -36,7 +34,6 @@ public final class BackupCoordinator implements BackupControl {
   private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long REFRESH_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long NOTICE_NANOS = Duration.ofSeconds(1).toNanos();
-  private static final long LOCKS_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long ROWS_NANOS = Duration.ofSeconds(20).toNanos();
 
   private final NodeContext node;
@@ -195,25 +192,11 @@ public final class BackupCoordinator implements BackupControl {
 
   @Override
   public LockPage undecided(ClusterState state, Keyspace keyspace, String cursor) {
-    List<HashRange> homes =
-        state.fencedShardsOf(keyspace.name()).stream().map(ShardDescriptor::range).toList();
-    if (homes.isEmpty() || keyspace.isLeaderless()) {
-      return LockPage.lastOf(HashRange.ALL, List.of());
-    }
-    ShardDescriptor shard =
-        ShardTiles.of(state.shardsOf(keyspace.name())).at(LockPage.hashOf(cursor));
-    if (shard.phase().isFenced()) {
-      return LockPage.lastOf(shard.range(), List.of());
-    }
-    long leader =
-        Objects.requireNonNull(
-            new LeaderSearch(node, calls, Purpose.BACKUP).find(List.of(shard)).get(shard.id()));
-    var call =
-        new CutRequestSender.Call(leader, new CutRequest.ReadLocks(shard.id(), cursor, homes));
-    CutReply reply = calls.send(List.of(call), LOCKS_NANOS).getFirst();
-    if (reply instanceof CutReply.Page(byte[] encoded)) {
-      return LockPage.decode(encoded);
-    }
-    throw CutAttempt.refusal(shard.id(), reply);
+    return new UndecidedLocks(node, calls, state, keyspace).page(cursor);
+  }
+
+  @Override
+  public RecoveryPlan planRecovery(ClusterState state, ShardLoss loss) {
+    return new RecoveryPlanner(calls).plan(state, loss);
   }
 }

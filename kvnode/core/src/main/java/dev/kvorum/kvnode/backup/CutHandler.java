@@ -2,14 +2,18 @@ package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.raft.LogPosition;
+import dev.kvorum.kvnode.shard.machine.DecisionTable;
+import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.LockPage;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.ShardView;
+import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.replica.HoldResult;
 import dev.kvorum.kvnode.shard.replica.PendingRead;
@@ -37,8 +41,17 @@ public final class CutHandler implements RequestHandler {
   private final ReadHost host;
   private final PinnedViews views;
   private final PageReads pageReads;
+  private final SurvivorReader survivors;
+  private final FillObstacles obstacles;
 
-  public CutHandler(ReadHost host, PinnedViews views, HeapBudget heap) {
+  public CutHandler(
+      ReadHost host,
+      PinnedViews views,
+      HeapBudget heap,
+      SurvivorReader survivors,
+      FillObstacles obstacles) {
+    this.survivors = survivors;
+    this.obstacles = obstacles;
     this.host = host;
     this.views = views;
 
@@ -73,6 +86,7 @@ public final class CutHandler implements RequestHandler {
           reply.accept(inView(cut, shard, view -> setCommits(view, commits)));
       case CutRequest.ReadLocks read ->
           asLeader(read.shard(), reply, leader -> prove(leader, () -> locks(leader, read), reply));
+      case CutRequest.ForRecovery(RecoveryRequest inner) -> answer(inner, reply);
       case CutRequest.Renew(long cut) -> {
         views.renew(cut);
         reply.accept(DONE);
@@ -82,6 +96,41 @@ public final class CutHandler implements RequestHandler {
         reply.accept(DONE);
       }
     }
+  }
+
+  private void answer(RecoveryRequest request, Consumer<CutReply> reply) {
+    switch (request) {
+      case RecoveryRequest.Describe(long replica) ->
+          survivors.describe(replica, report -> reply.accept(new CutReply.Page(report.encode())));
+      case RecoveryRequest.ReadPage page ->
+          host.threads()
+              .execute(() -> pageReads.read(RowPage.BYTES_MAX, bytes -> read(page, bytes), reply));
+      case RecoveryRequest.ReadLocks read ->
+          reply.accept(survivors.read(read.source(), machine -> locks(machine, read)));
+      case RecoveryRequest.AskSurvivor ask ->
+          reply.accept(survivors.read(ask.source(), machine -> decisions(machine, ask.attempts())));
+      case RecoveryRequest.AskLeader(long shard, List<AttemptId> attempts) ->
+          asLeader(
+              shard,
+              reply,
+              leader -> prove(leader, () -> decisions(leader.machine(), attempts), reply));
+      case RecoveryRequest.GetProgress(long shard) ->
+          reply.accept(new CutReply.Page(obstacles.report(host.local(), shard).encode()));
+    }
+  }
+
+  private static CutReply decisions(StateMachine machine, List<AttemptId> attempts) {
+    DecisionTable table = machine.keyValues().orElseThrow().transactions().decisions();
+    return new CutReply.Decisions(DecisionTable.ticketsOf(table.decisions(), attempts));
+  }
+
+  private static CutReply locks(KeyValueMachine survivor, RecoveryRequest.ReadLocks read) {
+    return new CutReply.Page(
+        LockPage.read(survivor, read.range(), List.of(HashRange.ALL), read.cursor()).encode());
+  }
+
+  private CutReply read(RecoveryRequest.ReadPage page, int bytesMax) {
+    return readEngine(page.source().shard(), () -> survivors.page(page, bytesMax));
   }
 
   private void asLeader(long shard, Consumer<CutReply> reply, Consumer<RaftReplica> action) {
@@ -213,12 +262,19 @@ public final class CutHandler implements RequestHandler {
 
   private CutReply read(long cut, long shard, Function<ShardViewPager, CutReply> read) {
     views.renew(cut);
+    return readEngine(shard, () -> inView(cut, shard, read));
+  }
+
+  private CutReply readEngine(long shard, Supplier<CutReply> read) {
     try {
       return host.readLimit()
-          .read(() -> inView(cut, shard, read), READ_WAIT_NANOS)
+          .read(read, READ_WAIT_NANOS)
           .orElseGet(() -> new CutReply.Failed("the disk of its node is busy"));
     } catch (EngineException e) {
-      LOG.log(System.Logger.Level.WARNING, "shard " + shard + ": a backup can't read it", e);
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "shard " + shard + ": a backup or recovery can't read it",
+          e);
       return new CutReply.Failed("its engine can't be read; the log of its node says why");
     }
   }

@@ -60,6 +60,9 @@ public sealed interface CutRequest {
     }
   }
 
+  /** Concerns the survivors of fenced shards. It needs no cut. */
+  record ForRecovery(RecoveryRequest request) implements CutRequest {}
+
   /** Begins the lease of a cut's views anew. */
   record Renew(long cut) implements CutRequest {}
 
@@ -85,6 +88,7 @@ public sealed interface CutRequest {
           page.after().isEmpty() ? PeerRequestKind.CUT_PAGE : PeerRequestKind.INCREMENT_PAGE;
       case Scan _ -> PeerRequestKind.SNAPSHOT_SCAN;
       case ReadLocks _ -> PeerRequestKind.UNDECIDED_LOCKS;
+      case ForRecovery _ -> PeerRequestKind.RECOVERY;
       case Renew _ -> PeerRequestKind.CUT_RENEW;
       case Release _ -> PeerRequestKind.CUT_RELEASE;
     };
@@ -118,6 +122,7 @@ public sealed interface CutRequest {
             homes.forEach(out::hashes);
             yield out;
           }
+          case ForRecovery(RecoveryRequest request) -> request.write(out);
           case Renew(long cut) -> out.u64(cut);
           case Release(long cut) -> out.u64(cut);
         })
@@ -153,6 +158,7 @@ public sealed interface CutRequest {
                 in.getLong(),
                 WireBuffer.text(in),
                 WireBuffer.list(in, each -> WireBuffer.hashes(each)));
+        case RECOVERY -> new ForRecovery(RecoveryRequest.read(in));
         case CUT_RENEW -> new Renew(in.getLong());
         case CUT_RELEASE -> new Release(in.getLong());
         default -> throw new IllegalArgumentException(kind + " is no cut request");

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.control.ClusterControl.AdminRequest;
+import dev.kvorum.kvnode.meta.ChooseSurvivors;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.LossCommand;
@@ -31,15 +32,32 @@ public final class LossRequests {
         new AdminRequest(
             state -> loss.refusalToFence(state, seen, givenUp),
             _ -> loss.fence(control.checkedMillis()),
-            (_, now) -> doneIf(now, seen, ShardPhase::isFenced)));
+            (_, now) -> doneIf(now, seen, ShardPhase::isFenced).filter(_ -> loss.isFencedIn(now))));
   }
 
-  /** Lets empty shards replace the fenced ones, which must be these. */
-  public AdminRequestOutcome replace(Keyspace keyspace, List<Long> shards) {
+  /** Records from which survivors the fenced shards, which must be these, are to be filled. */
+  public AdminRequestOutcome choose(Keyspace keyspace, List<Long> shards, ChooseSurvivors choice) {
     return control.submit(
         new AdminRequest(
             state -> otherThanFenced(state, keyspace, shards),
-            _ -> new LossCommand.Replace(keyspace.id(), shards, control.checkedMillis()),
+            _ -> choice,
+            (_, now) ->
+                Optional.<AdminRequestOutcome>of(new AdminRequestOutcome.Done(now))
+                    .filter(_ -> choice.isRecordedIn(now))));
+  }
+
+  /**
+   * Lets new shards replace the fenced ones, which must be these.
+   *
+   * @param sources the replicas that must have been chosen; none for empty shards
+   */
+  public AdminRequestOutcome replace(Keyspace keyspace, List<Long> shards, List<Long> sources) {
+    return control.submit(
+        new AdminRequest(
+            state ->
+                otherThanFenced(state, keyspace, shards)
+                    .or(() -> otherThanChosen(state, keyspace, sources)),
+            _ -> new LossCommand.Replace(keyspace.id(), shards, sources, control.checkedMillis()),
             (_, now) -> doneIf(now, shards, ShardPhase.REPLACING::equals)));
   }
 
@@ -58,6 +76,14 @@ public final class LossRequests {
         ? Optional.empty()
         : RequestRefusal.refuseAsConflict(
             "the fenced shards are %s, and not %s".formatted(fenced, shards));
+  }
+
+  private static Optional<RequestRefusal> otherThanChosen(
+      ClusterState state, Keyspace keyspace, List<Long> sources) {
+    return LossCommand.Replace.hasSources(state, keyspace.name(), sources)
+        ? Optional.empty()
+        : RequestRefusal.refuseAsConflict(
+            "other survivors were chosen meanwhile: run the whole recovery again");
   }
 
   /** A shard that is gone has been replaced already. */

@@ -39,6 +39,10 @@ final class ShardReconciler {
   private long version = -1;
   private List<ShardDescriptor> asked = List.of();
   private List<Merge> undecided = List.of();
+
+  /** The successors that get the keys of a survivor. */
+  private List<Long> filled = List.of();
+
   private long timeLoggedNanos;
 
   private record Proposed(long epoch, long atNanos) {}
@@ -70,6 +74,11 @@ final class ShardReconciler {
     if (state.version() != version) {
       version = state.version();
       asked = state.shards().stream().filter(shard -> !shard.isSettled()).toList();
+      filled =
+          asked.stream()
+              .filter(shard -> state.sourceOfSuccessor(shard).isPresent())
+              .map(ShardDescriptor::id)
+              .toList();
       undecided = state.merges().filter(merge -> merge.phase() == OperationPhase.FREEZING).toList();
       proposed.keySet().removeIf(shard -> asked.stream().noneMatch(each -> each.id() == shard));
     }
@@ -98,9 +107,18 @@ final class ShardReconciler {
                           shard,
                           new ShardCommand.Absorb(shard.epoch(), donor, from.range(), frozenIndex),
                           now));
-      case ShardChange.Configure _ ->
+      case ShardChange.Configure _ -> {
+        if (!awaitsKeys(replica)) {
           propose(replica, shard, new ShardCommand.Configure(shard.epoch(), shard.settings()), now);
+        }
+      }
     }
+  }
+
+  /** A successor is opened only after the last page of its survivor (safety rule D7). */
+  private boolean awaitsKeys(RaftReplica replica) {
+    return filled.contains(replica.shard())
+        && !replica.machine().keyValues().orElseThrow().fillProgress().isDone();
   }
 
   /**

@@ -173,6 +173,9 @@ public final class FeatureLevel {
   /** Versions that are ahead of the date rise with time, in meta and in {@code versions.json}. */
   public static final int DATED_VERSIONS = 6;
 
+  /** Fenced shards keep their surviving replicas, from which their successors are filled. */
+  public static final int SURVIVORS = 6;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 6;
 

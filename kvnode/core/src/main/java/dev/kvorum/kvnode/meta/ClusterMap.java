@@ -17,6 +17,8 @@ public final class ClusterMap {
   private volatile int enforcedLevel = FeatureLevel.FIRST;
   private volatile Known known = new Known(Optional.empty(), ShardIndex.EMPTY);
 
+  private volatile Recoveries savedRecoveries = Recoveries.NONE;
+
   /** One state and its index, replaced together, so that no reader sees parts of two. */
   private record Known(Optional<ClusterState> state, ShardIndex index) {}
 
@@ -54,6 +56,20 @@ public final class ClusterMap {
       known = new Known(Optional.of(learned), ShardIndex.of(learned));
       followers.forEach(follower -> follower.accept(learned));
     }
+  }
+
+  /** The node's disk has this state, so the next start begins with it or with a newer one. */
+  public void saved(ClusterState state) {
+    savedRecoveries = state.recoveries();
+  }
+
+  public boolean isSurvivor(long replica) {
+    return state().flatMap(state -> state.recoveries().survivor(replica)).isPresent();
+  }
+
+  /** Whether the next start of the node would also know that a replica is a survivor. */
+  public boolean isSavedSurvivor(long replica) {
+    return savedRecoveries.survivor(replica).isPresent();
   }
 
   public Optional<Keyspace> keyspace(long id) {

@@ -39,6 +39,7 @@ import java.util.stream.Stream;
  * @param leaderZones the zones that are preferred for leaders, sorted; empty if none is
  * @param topology the zones of the nodes' machines
  * @param comparisonRound counts the requests to compare the replicas of all shards
+ * @param recoveries the replicas that fenced shards have left
  */
 public record ClusterState(
     long version,
@@ -60,7 +61,8 @@ public record ClusterState(
     @OmittedIfDefault Restores restores,
     @OmittedIfDefault List<String> leaderZones,
     @OmittedIfDefault Topology topology,
-    @OmittedIfDefault long comparisonRound) {
+    @OmittedIfDefault long comparisonRound,
+    @OmittedIfDefault Recoveries recoveries) {
 
   public static final int SHARDS_MAX = 256;
 
@@ -168,6 +170,13 @@ public record ClusterState(
         .findFirst();
   }
 
+  /** Where a shard that is being founded gets its keys, unless it begins empty. */
+  public Optional<Recoveries.Source> sourceOfSuccessor(ShardDescriptor shard) {
+    return shard.phase() == ShardPhase.FOUNDING
+        ? withSameRange(shard).flatMap(recoveries::sourceOf)
+        : Optional.empty();
+  }
+
   /** Whether a keyspace is being dropped or restored, so that its shards serve nothing. */
   public boolean isClosed(String keyspace) {
     return keyspace(keyspace).filter(found -> !found.settings().isOpen()).isPresent()
@@ -262,10 +271,11 @@ public record ClusterState(
     return permits.stream().findFirst();
   }
 
-  /** Whether a node has no replica, and no move brings one there. */
+  /** Whether a node has no replica, and no move brings one there. A survivor counts if it lives. */
   public boolean isEmpty(long node) {
     return shards.stream().allMatch(shard -> shard.placeOn(node).isEmpty())
-        && moves().noneMatch(move -> move.to() == node);
+        && moves().noneMatch(move -> move.to() == node)
+        && (recoveries.survivorsOn(node).isEmpty() || isDead(node));
   }
 
   /** Whether a node was given up with a lost shard, and still has replicas of others. */
@@ -327,6 +337,7 @@ public record ClusterState(
     private List<String> leaderZones;
     private Topology topology;
     private long comparisonRound;
+    private Recoveries recoveries;
 
     Copy(ClusterState state) {
       version = state.version;
@@ -345,6 +356,7 @@ public record ClusterState(
       leaderZones = state.leaderZones;
       topology = state.topology;
       comparisonRound = state.comparisonRound;
+      recoveries = state.recoveries;
     }
 
     ClusterState state() {
@@ -364,7 +376,8 @@ public record ClusterState(
           restores,
           leaderZones,
           topology,
-          comparisonRound);
+          comparisonRound,
+          recoveries);
     }
   }
 
@@ -440,7 +453,8 @@ public record ClusterState(
   }
 
   ClusterState withoutShard(long id) {
-    return withShards(shards.stream().filter(shard -> shard.id() != id).toList());
+    ClusterState after = withShards(shards.stream().filter(shard -> shard.id() != id).toList());
+    return after.with(recoveries.neededIn(after));
   }
 
   private ClusterState withShards(List<ShardDescriptor> changed) {
@@ -488,6 +502,10 @@ public record ClusterState(
 
   ClusterState with(Restores changed) {
     return change(copy -> copy.restores = changed);
+  }
+
+  ClusterState with(Recoveries changed) {
+    return change(copy -> copy.recoveries = changed);
   }
 
   ClusterState withLeaderZones(List<String> changed) {

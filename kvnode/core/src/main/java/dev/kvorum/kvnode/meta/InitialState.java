@@ -54,7 +54,8 @@ final class InitialState {
         Restores.awaiting(record.awaitedRestore()),
         List.of(),
         Topology.NONE,
-        0);
+        0,
+        Recoveries.NONE);
   }
 
   private static NodeInfo member(Member node) {

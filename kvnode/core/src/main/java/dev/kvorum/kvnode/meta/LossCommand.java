@@ -5,8 +5,11 @@ import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.FinishedOperation.End;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
-/** Commands by which a keyspace goes on after the loss of shards (safety rules D4 to D6). */
+/** Commands by which a keyspace goes on after the loss of shards (safety rules D4 to D7). */
 public sealed interface LossCommand extends MetaCommand.StateChange {
   @Override
   default int featureLevel() {
@@ -17,7 +20,9 @@ public sealed interface LossCommand extends MetaCommand.StateChange {
 
   /**
    * Takes all replicas from some shards, and keeps the dead nodes that had some from coming back.
-   * It changes nothing if a node has come back, or a shard has had a step.
+   * It changes nothing if a node has come back, or a shard has had a step. From feature level 6 on,
+   * the other nodes keep their replicas as {@link Survivor}s. A shard that is fenced again loses
+   * its source, and the successor that was being filled.
    */
   record Fence(
       long keyspace,
@@ -74,20 +79,34 @@ public sealed interface LossCommand extends MetaCommand.StateChange {
       for (long node : nodes) {
         after = after.withRemoved(node);
       }
-      return after;
+      return after.with(after.recoveries().with(survivors(before)));
+    }
+
+    private List<Survivor> survivors(ClusterState before) {
+      Keyspace found = before.keyspace(keyspace).orElseThrow();
+      return before.level() < FeatureLevel.SURVIVORS || found.isLeaderless()
+          ? List.of()
+          : Survivor.ofFencing(
+              before, found, shards.stream().map(ShardEpoch::shard).toList(), nodes);
     }
 
     private static ClusterState fence(ClusterState before, ShardDescriptor shard) {
-      ClusterState after =
+      Optional<Long> unfinished =
           shard.change() instanceof ShardChange.Split split
-              ? before.withoutShard(split.child())
-              : before;
-      return after.with(
-          shard
-              .withReplacedStep(ShardChange.NONE)
-              .with(List.of())
-              .with(ShardComparison.NONE)
-              .with(ShardPhase.LOST));
+              ? Optional.of(split.child())
+              : before
+                  .withSameRange(shard)
+                  .filter(_ -> shard.phase().isFenced())
+                  .map(ShardDescriptor::id);
+      ClusterState after = unfinished.map(before::withoutShard).orElse(before);
+      return after
+          .with(after.recoveries().withoutSourcesOf(List.of(shard)))
+          .with(
+              shard
+                  .withReplacedStep(ShardChange.NONE)
+                  .with(List.of())
+                  .with(ShardComparison.NONE)
+                  .with(ShardPhase.LOST));
     }
 
     /** A sound donor serves again, and an absorbed one goes with its receiver. */
@@ -111,14 +130,35 @@ public sealed interface LossCommand extends MetaCommand.StateChange {
   }
 
   /**
-   * Asks for empty shards in place of the fenced ones. These abort the transactions that the lost
-   * ones were to decide.
+   * Asks for new shards in place of the fenced ones. These abort the transactions that the lost
+   * ones were to decide, unless they get the decision from a survivor.
    *
    * @param shards whose transactions are saved; it changes nothing if another one is fenced by now
+   * @param sources the replicas that were chosen when these were saved; it changes nothing if
+   *     others are by now
    */
-  record Replace(long keyspace, List<Long> shards, long atMillis) implements LossCommand {
+  record Replace(
+      long keyspace, List<Long> shards, @OmittedIfDefault List<Long> sources, long atMillis)
+      implements LossCommand {
     public Replace {
       shards = List.copyOf(shards);
+      sources = List.copyOf(sources);
+    }
+
+    @Override
+    public int featureLevel() {
+      return sources.isEmpty() ? FeatureLevel.LOST_SHARDS : FeatureLevel.SURVIVORS;
+    }
+
+    /** Whether the shards that await a successor are to be filled from these replicas. */
+    public static boolean hasSources(ClusterState state, String keyspace, List<Long> replicas) {
+      List<ShardDescriptor> lost = awaitingSuccessor(state, keyspace);
+      Set<Long> chosen =
+          lost.stream()
+              .flatMap(shard -> state.recoveries().sourceOf(shard).stream())
+              .map(Recoveries.Source::replica)
+              .collect(Collectors.toSet());
+      return lost.isEmpty() || chosen.equals(Set.copyOf(replicas));
     }
 
     @Override
@@ -130,7 +170,8 @@ public sealed interface LossCommand extends MetaCommand.StateChange {
               name ->
                   before.fencedShardsOf(name).stream()
                       .allMatch(shard -> shards.contains(shard.id())))
-          .map(name -> replaceFenced(before, name, atMillis))
+          .filter(name -> hasSources(before, name, sources))
+          .map(name -> askForSuccessors(before, name, atMillis))
           .orElse(before);
     }
   }
@@ -157,10 +198,20 @@ public sealed interface LossCommand extends MetaCommand.StateChange {
     }
   }
 
-  /** The versions of the whole keyspace jump, as nobody knows those of the lost shards. */
+  /** Asks for empty successors, for a keyspace that is to be closed. */
   static ClusterState replaceFenced(ClusterState before, String name, long atMillis) {
-    List<ShardDescriptor> lost =
-        before.allShardsOf(name).filter(shard -> shard.phase() == ShardPhase.LOST).toList();
+    Recoveries rest = before.recoveries().withoutSourcesOf(awaitingSuccessor(before, name));
+    return askForSuccessors(before.with(rest), name, atMillis);
+  }
+
+  /** The fenced shards for which nobody has asked for a successor yet. */
+  static List<ShardDescriptor> awaitingSuccessor(ClusterState state, String keyspace) {
+    return state.allShardsOf(keyspace).filter(shard -> shard.phase() == ShardPhase.LOST).toList();
+  }
+
+  /** The versions of the whole keyspace jump, as nobody knows those of the lost shards. */
+  private static ClusterState askForSuccessors(ClusterState before, String name, long atMillis) {
+    List<ShardDescriptor> lost = awaitingSuccessor(before, name);
     if (lost.isEmpty()) {
       return before;
     }

@@ -53,6 +53,7 @@ public final class MetaJson {
                   .addValue(KeyspaceMode.class, KeyspaceMode.RAFT)
                   .addValue(HistoryKeeps.class, HistoryKeeps.KEYS)
                   .addValue(Restores.class, Restores.NONE)
+                  .addValue(Recoveries.class, Recoveries.NONE)
                   .addValue(DeletionBounds.class, DeletionBounds.NONE)
                   .addValue(ShardComparison.class, ShardComparison.NONE)
                   .addValue(Topology.class, Topology.NONE)
@@ -107,6 +108,7 @@ public final class MetaJson {
             KeyspaceMode.RAFT,
             HistoryKeeps.KEYS,
             Restores.NONE,
+            Recoveries.NONE,
             DeletionBounds.NONE,
             ShardComparison.NONE,
             Topology.NONE,

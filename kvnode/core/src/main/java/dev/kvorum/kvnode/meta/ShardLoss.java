@@ -21,8 +21,27 @@ public record ShardLoss(Keyspace keyspace, List<Lost> shards, List<NodeInfo> sil
   /**
    * @param copies the running nodes that have a replica, which a salvage may read
    * @param damaged the running nodes whose replica has lost its state
+   * @param hasSource whether a survivor is chosen for it
+   * @param isStalled whether its successor can't be filled, as the survivor is dead or damaged
    */
-  public record Lost(ShardDescriptor shard, List<NodeInfo> copies, List<NodeInfo> damaged) {}
+  public record Lost(
+      ShardDescriptor shard,
+      List<NodeInfo> copies,
+      List<NodeInfo> damaged,
+      boolean hasSource,
+      boolean isStalled) {
+    /** A stalled shard is lost once more, and needs another decision. */
+    public ShardPhase phase() {
+      return isStalled ? ShardPhase.LOST : shard.phase();
+    }
+
+    /**
+     * Fencing also takes back a choice of a survivor that was never carried out, or has stalled.
+     */
+    boolean needsFence() {
+      return !phase().isFenced() || phase() == ShardPhase.LOST && hasSource;
+    }
+  }
 
   /**
    * What is known beside the map.
@@ -44,9 +63,33 @@ public record ShardLoss(Keyspace keyspace, List<Lost> shards, List<NodeInfo> sil
           keyspace,
           lost.stream().map(this::describe).toList(),
           lost.stream()
-              .flatMap(shard -> nodes(shard, place -> !runs(place)).stream())
+              .flatMap(
+                  shard -> Stream.concat(shard.replicas().stream(), survivors(keyspace, shard)))
+              .filter(place -> !runs(place))
+              .flatMap(place -> state.node(place.node()).stream())
               .distinct()
               .toList());
+    }
+
+    /** Those that may fill the successor of a fenced shard, or that do. */
+    private Stream<Placement> survivors(Keyspace keyspace, ShardDescriptor shard) {
+      return shard.phase() == ShardPhase.LOST
+          ? state.recoveries().survivorsOf(keyspace).stream()
+              .filter(each -> each.range().intersect(shard.range()).isPresent())
+              .map(Survivor::place)
+          : source(shard).stream();
+    }
+
+    private Optional<Placement> source(ShardDescriptor shard) {
+      return state
+          .recoveries()
+          .sourceOf(shard)
+          .map(state.recoveries()::survivorOf)
+          .map(Survivor::place);
+    }
+
+    private boolean isDeadOrDamaged(Placement place) {
+      return state.isDead(place.node()) || healthAt(place).damageOf(place.replica()).isPresent();
     }
 
     /** Of all keyspaces that have lost shards. */
@@ -96,7 +139,10 @@ public record ShardLoss(Keyspace keyspace, List<Lost> shards, List<NodeInfo> sil
       return new Lost(
           shard,
           nodes(shard, place -> runs(place) && hasState(place)),
-          nodes(shard, place -> runs(place) && !hasState(place)));
+          nodes(shard, place -> runs(place) && !hasState(place)),
+          source(shard).isPresent(),
+          shard.phase() == ShardPhase.REPLACING
+              && source(shard).filter(this::isDeadOrDamaged).isPresent());
     }
 
     private List<NodeInfo> nodes(ShardDescriptor shard, Predicate<Placement> isMeant) {
@@ -173,12 +219,20 @@ public record ShardLoss(Keyspace keyspace, List<Lost> shards, List<NodeInfo> sil
     return Optional.empty();
   }
 
+  /** Whether each shard that is to be fenced has a newer epoch in a state. */
+  public boolean isFencedIn(ClusterState state) {
+    return fence(0).shards().stream()
+        .noneMatch(
+            each ->
+                state.shard(each.shard()).filter(now -> now.epoch() == each.epoch()).isPresent());
+  }
+
   public LossCommand.Fence fence(long atMillis) {
     return new LossCommand.Fence(
         keyspace.id(),
         shards.stream()
+            .filter(Lost::needsFence)
             .map(Lost::shard)
-            .filter(shard -> !shard.phase().isFenced())
             .map(shard -> new LossCommand.ShardEpoch(shard.id(), shard.epoch()))
             .toList(),
         silentNodes.stream().map(NodeInfo::id).toList(),

@@ -22,7 +22,7 @@ public enum ShardPhase {
   ABSORBED,
   /** Fenced by an administrator: it owns its range, has no replicas, and serves nothing. */
   LOST,
-  /** As {@link #LOST}, until an empty shard is founded in its place. */
+  /** As {@link #LOST}, until a new shard is founded in its place. */
   REPLACING;
 
   public boolean isFenced() {

@@ -55,7 +55,7 @@ public record ShardSettings(
         defaultTtlMillis, true, versionsAbove, historyMillis, historyKeeps, false);
   }
 
-  ShardSettings asLoading() {
+  public ShardSettings asLoading() {
     return new ShardSettings(
         defaultTtlMillis, false, versionsAbove, historyMillis, historyKeeps, true);
   }

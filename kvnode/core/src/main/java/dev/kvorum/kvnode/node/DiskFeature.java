@@ -77,6 +77,7 @@ final class DiskFeature implements NodeFeature {
           ClusterState state = node.map().state().orElseThrow();
           if (!state.isFencedNode(node.self().node())) {
             membership.saveClusterState(state);
+            node.map().saved(state);
           }
         });
   }

@@ -5,10 +5,12 @@ import dev.kvorum.kvnode.health.HealthMonitor;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
+import dev.kvorum.kvnode.shard.hosting.LocalSurvivors;
 import dev.kvorum.kvnode.shard.hosting.LogBudget;
 import dev.kvorum.kvnode.shard.machine.JournalMemory;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,6 +52,10 @@ final class HostingFeature implements NodeFeature {
 
   boolean isOpen() {
     return replicas.isPresent();
+  }
+
+  Optional<LocalSurvivors.Found> survivor(long replica) {
+    return replicas.flatMap(here -> here.survivors().find(replica));
   }
 
   Set<Long> dependentReplicas() {
@@ -130,8 +136,11 @@ final class HostingFeature implements NodeFeature {
   }
 
   private List<RaftReplica> allReplicas() {
-    return Stream.concat(
-            node.local().replicas().stream(), node.local().leaderlessReplicas().stream())
+    return Stream.of(
+            node.local().replicas(),
+            node.local().leaderlessReplicas(),
+            replicas.map(here -> here.survivors().running()).orElse(List.of()))
+        .flatMap(Collection::stream)
         .toList();
   }
 }

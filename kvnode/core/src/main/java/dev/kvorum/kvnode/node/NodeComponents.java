@@ -120,7 +120,7 @@ public final class NodeComponents {
     var leaderless = new LeaderlessFeature(node, versions);
     var raft = RaftRequestFeature.of(node);
     control = new ControlFeature(node, reporter, joinQueue, disk);
-    backups = BackupFeature.of(node, leaderless.store());
+    backups = BackupFeature.of(node, leaderless.store(), hosting);
     stores =
         new KeyspaceStores(
             node.map(),

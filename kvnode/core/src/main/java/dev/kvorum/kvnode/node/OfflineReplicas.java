@@ -46,6 +46,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The replicas of a data directory, opened as a start opens them but without any port. Each applies
@@ -91,6 +92,7 @@ final class OfflineReplicas implements AutoCloseable {
         new ClusterMapCache(directory.disk())
             .read()
             .orElseThrow(() -> new IOException("its node has never belonged to a cluster")));
+    map.saved(state());
     directory.home().checkLogExists(directory.disk());
     engines = new Engines(data, CACHE_BYTES, CACHE_BYTES, threads);
     Wal wal = DataDirectoryCopy.openLog(directory.disk(), this::indexInEngine, report);
@@ -149,8 +151,23 @@ final class OfflineReplicas implements AutoCloseable {
     return map.state().orElseThrow();
   }
 
-  Optional<RaftReplica> replicaOf(long shard) {
-    return local.replicaOfShard(shard);
+  /** With the survivors of fenced shards, and without the successors that are being filled. */
+  List<RaftReplica> replicasOf(Keyspace keyspace) {
+    ClusterState state = state();
+    return Stream.concat(
+            state
+                .allShardsOf(keyspace.name())
+                .filter(shard -> state.sourceOfSuccessor(shard).isEmpty())
+                .flatMap(shard -> local.replicaOfShard(shard.id()).stream()),
+            state.recoveries().survivorsOf(keyspace).stream()
+                .flatMap(survivor -> replicas.survivors().find(survivor.replica()).stream())
+                .flatMap(found -> found.replica().stream()))
+        .toList();
+  }
+
+  private List<RaftReplica> running() {
+    return Stream.concat(local.replicas().stream(), replicas.survivors().running().stream())
+        .toList();
   }
 
   /**
@@ -191,9 +208,9 @@ final class OfflineReplicas implements AutoCloseable {
       CompletableFuture.runAsync(() -> {}, background.queues()).join(); // replicas are opened there
       refuseDamage();
       Map<Long, Long> applied = new HashMap<>();
-      local.replicas().forEach(replica -> applied.put(replica.id(), position(replica).index()));
+      running().forEach(replica -> applied.put(replica.id(), position(replica).index()));
       List<Long> behind =
-          local.replicas().stream()
+          running().stream()
               .filter(
                   replica ->
                       applied.getOrDefault(replica.id(), 0L)

@@ -98,7 +98,7 @@ public final class SalvagedDisk implements CutSource {
     KeyspaceSelection selection = KeyspaceSelection.ofSalvage(state);
     List<CutKeyspace> keyspaces =
         selection.taken().stream()
-            .map(keyspace -> CutKeyspace.of(keyspace, view(keyspace, state, stoppedMillis, report)))
+            .map(keyspace -> CutKeyspace.of(keyspace, view(keyspace, stoppedMillis, report)))
             .toList();
     cut =
         new Cut(
@@ -122,12 +122,10 @@ public final class SalvagedDisk implements CutSource {
   }
 
   /** Where two replicas have the same hashes, as in a merge, the one with the newer keys counts. */
-  private List<CutShard> view(
-      Keyspace keyspace, ClusterState state, long stoppedMillis, Consumer<String> report) {
+  private List<CutShard> view(Keyspace keyspace, long stoppedMillis, Consumer<String> report) {
     Map<CutShard, RaftReplica> here = new LinkedHashMap<>();
-    state
-        .allShardsOf(keyspace.name())
-        .flatMap(shard -> replicas.replicaOf(shard.id()).stream())
+    replicas
+        .replicasOf(keyspace)
         .forEach(replica -> describe(replica).ifPresent(shard -> here.put(shard, replica)));
     var coverage = new HashRangeCoverage();
     List<CutShard> parts = new ArrayList<>();

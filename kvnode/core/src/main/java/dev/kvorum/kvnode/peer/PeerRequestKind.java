@@ -31,6 +31,7 @@ public enum PeerRequestKind {
   INCREMENT_HOLD(0x98, FeatureLevel.FULL_HISTORIES, Handler.CUTS),
   INCREMENT_PAGE(0x99, FeatureLevel.FULL_HISTORIES, Handler.CUTS),
   UNDECIDED_LOCKS(0x9A, FeatureLevel.LOST_SHARDS, Handler.CUTS),
+  RECOVERY(0x9B, FeatureLevel.SURVIVORS, Handler.CUTS),
 
   OVERVIEW(0x8A, FeatureLevel.OVERVIEW, Handler.OVERVIEW),
   COMPARISON_PROPOSE(0x8B, FeatureLevel.COMPARISONS, Handler.COMPARISONS),

@@ -90,8 +90,8 @@ class LossCommandTest {
     cluster.does(loss.fence(AT)).ignores(new NodeCommand.NodeRevived(1));
     assertEquals(List.of(1L, 2L), cluster.state.removedNodes().stream().sorted().toList());
     cluster
-        .ignores(new LossCommand.Replace(0, List.of(1L), AT))
-        .does(new LossCommand.Replace(0, loss.ids(), AT));
+        .ignores(new LossCommand.Replace(0, List.of(1L), List.of(), AT))
+        .does(new LossCommand.Replace(0, loss.ids(), List.of(), AT));
     for (long lost : loss.ids()) {
       cluster.does(new LossCommand.Found(lost, new ShardNodes(List.of(4L, 5L, 6L))));
       assertFalse(cluster.state.hasNeverServed(NAME), "its other shards go on");

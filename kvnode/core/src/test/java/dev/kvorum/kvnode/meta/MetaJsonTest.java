@@ -84,6 +84,26 @@ class MetaJsonTest {
     check("cluster-state-restore.json", cluster.state.withLevel(FeatureLevel.RESTORES));
   }
 
+  /** The survivor has only the lower half of its shard. */
+  @Test
+  void theStateOfAClusterWithASurvivorIsThisText() throws IOException {
+    var cluster =
+        new ScriptedCluster(FormedCluster.of(1, 3, 1, 2, 3).withLevel(FeatureLevel.SURVIVORS));
+    long survivor = cluster.placeOn(1, 3).replica();
+    var half = new ChooseSurvivors.Choice(HashRange.even(2).getFirst(), survivor, 90);
+    cluster
+        .does(new NodeCommand.NodeDied(1, 0))
+        .does(new NodeCommand.NodeDied(2, 0))
+        .does(
+            new LossCommand.Fence(
+                0, List.of(new LossCommand.ShardEpoch(1, 1)), List.of(1L, 2L), AT))
+        .does(new ChooseSurvivors(0, List.of(half)))
+        .ignores(new ChooseSurvivors(0, List.of(half)))
+        .ignores(new LossCommand.Replace(0, List.of(1L, 2L), List.of(), AT))
+        .does(new LossCommand.Replace(0, List.of(1L, 2L), List.of(survivor), AT));
+    check("cluster-state-survivors.json", cluster.state);
+  }
+
   @Test
   void theStateOfARecordedRestoreIsThisText() throws IOException {
     ScriptedCluster cluster = ScriptedCluster.formed(4, 3, 1);
@@ -228,7 +248,9 @@ class MetaJsonTest {
         new KeyspaceStep.Configure(1, List.of(3L)),
         new KeyspaceStep.FoundAgain(3, List.of(-2L, 1L, 3L)),
         new LossCommand.Fence(1, List.of(new LossCommand.ShardEpoch(3, 2)), List.of(-2L), AT),
-        new LossCommand.Replace(1, List.of(3L), AT),
+        new LossCommand.Replace(1, List.of(3L), List.of(), AT),
+        new LossCommand.Replace(1, List.of(3L), List.of(7L), AT),
+        new ChooseSurvivors(1, List.of(new ChooseSurvivors.Choice(HashRange.ALL, 7, 90))),
         new LossCommand.Found(3, new KeyspaceCommand.ShardNodes(List.of(-1L))),
         new KeyspaceStep.FreeName(1),
         new KeyspaceStep.Age(1, 168),

@@ -65,7 +65,10 @@ public enum Feature {
   /** Each byte stands for many, so that snapshots, splits and merges take seconds. */
   LARGE_DATA(4),
   /** A keyspace with one replica loses a node, and goes on. Only the kind turns this on. */
-  LOST_SHARDS(0);
+  LOST_SHARDS(0),
+
+  /** That keyspace has two replicas, and goes on from the surviving one. */
+  SURVIVORS(2, LOST_SHARDS);
 
   private final int oneIn;
   private final Optional<Feature> parent;

@@ -8,12 +8,14 @@ import dev.kvorum.kvnode.backup.CutReply;
 import dev.kvorum.kvnode.backup.CutRequest;
 import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.LeaderlessPage;
+import dev.kvorum.kvnode.backup.RecoveryPlan;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.ShardLoss;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.LockPage;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -120,5 +122,10 @@ final class FakeBackups implements BackupControl {
   @Override
   public LockPage undecided(ClusterState state, Keyspace keyspace, String cursor) {
     return LockPage.lastOf(HashRange.ALL, List.of());
+  }
+
+  @Override
+  public RecoveryPlan planRecovery(ClusterState state, ShardLoss loss) {
+    return new RecoveryPlan(List.of(), List.of(), false);
   }
 }

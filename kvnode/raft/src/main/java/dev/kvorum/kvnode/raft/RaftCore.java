@@ -423,6 +423,10 @@ public final class RaftCore {
     return replicaState.leaderlessNanos();
   }
 
+  public LogPosition lastPosition() {
+    return replicaState.log.last();
+  }
+
   public long commit() {
     return replicaState.commit();
   }

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.log.RangeTombstone;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.Survivor;
 import dev.kvorum.kvnode.shard.hosting.RepairState.Damaged;
 import dev.kvorum.kvnode.shard.hosting.ReplicaPhase.Deleted;
 import dev.kvorum.kvnode.shard.hosting.ReplicaPhase.Prepared;
@@ -58,8 +59,11 @@ final class HostingPlanner {
   /** Then the node sets its data aside, which may have the last copy of a fenced shard. */
   private final boolean isGivenUp;
 
-  /** The shards of the replicas that the map has on this node. */
+  /** The shards of the replicas that the map has on this node, and that are to run. */
   private final Map<Long, ShardDescriptor> placed = new LinkedHashMap<>();
+
+  /** One that isn't here yet is opened only if a split makes it. */
+  private final Set<Long> survivors = new HashSet<>();
 
   HostingPlanner(long self, ClusterState map, HostedReplicas replicas, Lineage lineage) {
     this.map = map;
@@ -70,6 +74,13 @@ final class HostingPlanner {
       shard.replicas().stream()
           .filter(place -> place.node() == self)
           .forEach(place -> placed.put(place.replica(), shard));
+    }
+    for (Survivor survivor : map.recoveries().survivorsOn(self)) {
+      long id = survivor.replica();
+      survivors.add(id);
+      if (replicas.find(id).isPresent() || lineage.pendingChildIds().contains(id)) {
+        placed.put(id, survivor.descriptor(map));
+      }
     }
   }
 
@@ -113,6 +124,7 @@ final class HostingPlanner {
    */
   RangeTombstone rangeTombstone() {
     Set<Long> spared = new HashSet<>(placed.keySet());
+    spared.addAll(survivors);
     replicas.all().forEach(each -> spared.add(each.id()));
     return new RangeTombstone(map.next().replica(), spared);
   }
@@ -159,6 +171,9 @@ final class HostingPlanner {
   }
 
   private boolean isDropped(long replica) {
-    return !isGivenUp && replica < map.next().replica() && !placed.containsKey(replica);
+    return !isGivenUp
+        && replica < map.next().replica()
+        && !placed.containsKey(replica)
+        && !survivors.contains(replica);
   }
 }

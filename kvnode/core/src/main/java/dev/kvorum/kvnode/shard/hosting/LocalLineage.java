@@ -40,13 +40,16 @@ final class LocalLineage implements HostingPlanner.Lineage {
 
   private final long self;
   private final LongPredicate hasTombstone;
+  private final LongPredicate isSurvivor;
   private final Dependencies dependencies;
   private final Map<Long, LocalReplica> byReplica = new ConcurrentHashMap<>();
   private final Map<Long, Ancestry> ancestries = new ConcurrentHashMap<>();
 
-  LocalLineage(long self, LongPredicate hasTombstone, Dependencies dependencies) {
+  LocalLineage(
+      long self, LongPredicate hasTombstone, LongPredicate isSurvivor, Dependencies dependencies) {
     this.self = self;
     this.hasTombstone = hasTombstone;
+    this.isSurvivor = isSurvivor;
     this.dependencies = dependencies;
   }
 
@@ -160,6 +163,7 @@ final class LocalLineage implements HostingPlanner.Lineage {
 
   private static boolean mayHold(LocalReplica localReplica, HashRange range) {
     return !localReplica.isBlank()
+        && localReplica.raftReplica().filter(RaftReplica::isComplete).isEmpty()
         && localReplica.state().map(state -> overlap(state.range(), range)).orElse(true);
   }
 
@@ -296,7 +300,7 @@ final class LocalLineage implements HostingPlanner.Lineage {
    */
   void expect(ChildOrigin childOrigin, LocalReplica parent) {
     OptionalLong replica = childOrigin.child().replicaOn(self);
-    if (replica.isEmpty()) {
+    if (replica.isEmpty() || isUnfitParent(parent, replica.getAsLong())) {
       return;
     }
     long child = replica.getAsLong();
@@ -309,6 +313,16 @@ final class LocalLineage implements HostingPlanner.Lineage {
       dependencies.note(child, split.dependency());
       dependencies.write(child);
     }
+  }
+
+  /**
+   * A survivor also applies entries that were never committed, so its split may not be the one from
+   * which the other replicas of a child were made. A child that serves needs their very keys.
+   */
+  private boolean isUnfitParent(LocalReplica parent, long child) {
+    return isSurvivor.test(parent.replica())
+        && !isSurvivor.test(child)
+        && ancestry(child).recovered().isEmpty();
   }
 
   private boolean hasLived(long replica) {

@@ -121,6 +121,7 @@ public final class LocalReplicas {
 
   private final HostedReplicas replicas;
   private final TombstoneMerger tombstoneMerger;
+  private final LocalSurvivors survivors;
 
   /** Whether a replica may become ready to be opened or removed without a change of the map. */
   private volatile boolean waits;
@@ -153,7 +154,8 @@ public final class LocalReplicas {
     var opener = new ReplicaOpener(context, options);
     dependencies = new Dependencies(wal, this::review);
     replicas = new HostedReplicas(wal::hasTombstone);
-    lineage = new LocalLineage(self, wal::hasTombstone, dependencies);
+    lineage = new LocalLineage(self, wal::hasTombstone, map::isSurvivor, dependencies);
+    survivors = new LocalSurvivors(self, replicas, lineage, storage::unregister, context.clock());
     tombstoneMerger = new TombstoneMerger(context, state -> planner(state).rangeTombstone());
     wal.recovered().forEach(lineage::recovered);
     keyTransfers = new KeyTransferWork(lineage, dependencies, context);
@@ -251,6 +253,10 @@ public final class LocalReplicas {
     return lineage.dependentReplicas();
   }
 
+  public LocalSurvivors survivors() {
+    return survivors;
+  }
+
   /** Thread-safe. */
   public HealthMonitor.Damage damage() {
     List<DamagedReplica> damaged = new ArrayList<>(repair.damaged());
@@ -292,6 +298,7 @@ public final class LocalReplicas {
       tried.add(step.get());
       execute(step.get(), state, planner);
     }
+    waits |= survivors.review(state);
     if (planner.hasAllStates()) {
       storage.deleteStoresSetAside();
     }

@@ -136,7 +136,7 @@ final class ReplicaRepair {
     Set<String> busyKeyspaces = new HashSet<>();
     // A child has a higher id than its parent, and is copied first.
     for (HostedReplica replica : replicas.all().reversed()) {
-      Optional<ShardDescriptor> shard = replica.damage().flatMap(_ -> state.shard(replica.shard()));
+      Optional<ShardDescriptor> shard = replica.damage().flatMap(_ -> shardOf(state, replica));
       if (shard.isEmpty()) {
         continue;
       }
@@ -152,6 +152,14 @@ final class ReplicaRepair {
     }
     publish();
     return toClose;
+  }
+
+  private static Optional<ShardDescriptor> shardOf(ClusterState state, HostedReplica replica) {
+    return state
+        .recoveries()
+        .survivor(replica.id())
+        .map(survivor -> survivor.descriptor(state))
+        .or(() -> state.shard(replica.shard()));
   }
 
   private Damaged advance(HostedReplica replica, Damaged found, Source source, Set<Long> toClose) {

@@ -67,7 +67,9 @@ record ReplicaStarter(
     Consumer<RaftReplica> register =
         opened -> {
           replicas.enter(replica, new Running(own, opened));
-          if (state.isLeaderless(shard)) {
+          if (shard.phase().isFenced()) {
+            opened.seal(); // before its first turn, in which an only voter would elect itself
+          } else if (state.isLeaderless(shard)) {
             storage.registerLeaderless(opened);
           } else {
             storage.register(shard, opened);

@@ -42,6 +42,7 @@ public final class CommandCodec {
   static final byte ADD = 10;
   static final byte ADD_WITH_TTL_IF_NONE = 11;
   private static final byte TIME = 20;
+  private static final byte FILL = 21;
   private static final int STAMP_AT = 1;
   private static final int OPERATION_AT = STAMP_AT + Long.BYTES;
   private static final int REQUEST_ID_AT = OPERATION_AT + 2 + Long.BYTES;
@@ -133,6 +134,18 @@ public final class CommandCodec {
     return operationOf(encoded) == TIME;
   }
 
+  /** The first bytes of a {@link FillPage} with so many rows. */
+  static byte[] fillHeader(int rows) {
+    byte[] encoded = expire(rows);
+    encoded[OPERATION_AT] = FILL;
+    return encoded;
+  }
+
+  /** Whether a command is a {@link FillPage}. */
+  public static boolean isFill(byte[] encoded) {
+    return operationOf(encoded) == FILL;
+  }
+
   /** How many values a command stores at most. */
   static long putCount(byte[] encoded) {
     if (StepCodec.isStep(encoded)) {
@@ -141,6 +154,7 @@ public final class CommandCodec {
     return switch (encoded[OPERATION_AT]) {
       case PUT, PUT_WITH_TTL, ADD, ADD_WITH_TTL_IF_NONE -> 1;
       case LOAD -> loadedRows(encoded).size();
+      case FILL -> expireRowsMax(encoded);
       case TRANSACTION, GROUP -> decode(encoded, ValueBytes.SKIPPED).putCount();
       default -> 0;
     };
@@ -194,6 +208,10 @@ public final class CommandCodec {
     if (isLoad(encoded)) {
       loadedRows(encoded);
       return FeatureLevel.RESTORES;
+    }
+    if (isFill(encoded)) {
+      FillPage.decode(encoded);
+      return FeatureLevel.SURVIVORS;
     }
     if (isTime(encoded)) {
       TimeCommand.decode(encoded);
@@ -254,7 +272,7 @@ public final class CommandCodec {
    * Whether {@link #decodeKeys} takes a command. Loads and removals of expired keys name no keys.
    */
   public static boolean isProposal(byte[] encoded) {
-    return !isLoad(encoded) && !isExpire(encoded);
+    return !isLoad(encoded) && !isFill(encoded) && !isExpire(encoded);
   }
 
   /** Whether a command has gets or checks, and no write. */

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
@@ -33,6 +34,17 @@ public final class DecisionTable {
   /** Any thread. */
   public Map<AttemptId, Outcome.Decided> decisions() {
     return Collections.unmodifiableMap(decisions);
+  }
+
+  /** The tickets of those attempts that are among some decisions. */
+  public static Map<AttemptId, Tickets> ticketsOf(
+      Map<AttemptId, Outcome.Decided> decisions, List<AttemptId> attempts) {
+    Map<AttemptId, Tickets> found = new TreeMap<>();
+    for (AttemptId attempt : attempts) {
+      Optional.ofNullable(decisions.get(attempt))
+          .ifPresent(decided -> found.put(attempt, decided.tickets()));
+    }
+    return found;
   }
 
   public Fences fences() {

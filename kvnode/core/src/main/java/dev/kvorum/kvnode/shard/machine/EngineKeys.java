@@ -37,6 +37,9 @@ public final class EngineKeys {
   /** The {@link StoredJournal}. */
   public static final byte[] JOURNAL = {0, 4};
 
+  /** The {@link FillProgress} of a shard that takes over the keys of a survivor. */
+  static final byte[] FILL = {0, 5};
+
   private static final byte DATA = 1;
   private static final byte DEDUPE = 2;
   private static final byte EXPIRY = 3;
@@ -254,6 +257,11 @@ public final class EngineKeys {
         .putLong(writer.high())
         .putLong(writer.low())
         .array();
+  }
+
+  /** The key of a writer's record or of a fence, for the shard that begins at another hash. */
+  static byte[] withFirstHash(byte[] key, long firstHash) {
+    return ByteBuffer.wrap(key.clone()).putInt(1, (int) firstHash).array();
   }
 
   /** The engine keys of all writers of the shard that begins at a hash. */

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
@@ -60,6 +61,7 @@ public final class KeyValueMachine implements StateMachine {
 
   private volatile long nextExpiryMillis = StoredValue.NEVER;
   private volatile boolean hasFrozenDeadlines;
+  private volatile FillProgress fillProgress = FillProgress.NONE;
 
   /**
    * @param engine holds the shard's state; until it does, the shard owns no hashes
@@ -153,6 +155,11 @@ public final class KeyValueMachine implements StateMachine {
     return Optional.of(this);
   }
 
+  /** Of a successor that doesn't serve yet. Thread-safe. */
+  public FillProgress fillProgress() {
+    return fillProgress;
+  }
+
   /** How many expired keys this machine has removed. Thread-safe. */
   public long expiredKeys() {
     return expiryIndex.expiredKeys();
@@ -244,6 +251,7 @@ public final class KeyValueMachine implements StateMachine {
     setState(engine.get(EngineKeys.SHARD).map(ShardState::decode));
     counters = Counters.decode(engine.get(EngineKeys.COUNTERS));
     expiryUpgrade.reload();
+    fillProgress = engine.get(EngineKeys.FILL).map(FillProgress::decode).orElse(FillProgress.NONE);
     reloadTables(state.map(ShardState::range).orElse(HashRange.ALL));
     findNextRemoval();
     publishCounters();
@@ -265,6 +273,8 @@ public final class KeyValueMachine implements StateMachine {
       applied.applied(first, new WriteResult.Ended(new Outcome.Replaced(first.index())));
     } else if (first.kind() == EntryKind.COMMAND && CommandCodec.isTime(first.data())) {
       applied.applied(first, applyTimeCommand(first));
+    } else if (first.kind() == EntryKind.COMMAND && CommandCodec.isFill(first.data())) {
+      applied.applied(first, fill(first));
     } else if (ReadyEntries.isAlone(first)) {
       applied.applied(first, CommandCodec.isLoad(first.data()) ? load(first) : expire(first));
     } else {
@@ -369,6 +379,25 @@ public final class KeyValueMachine implements StateMachine {
     return new WriteResult.Ended(new Outcome.Replaced(counters.version()));
   }
 
+  /** Stores a page of a survivor, unless the shard has that page already, or has been opened. */
+  private WriteResult fill(Entry entry) {
+    var batch = Batch.cold(entry.index());
+    FillPage page = FillPage.decode(entry.data());
+    Optional<ShardState> taking =
+        state.filter(
+            shard ->
+                shard.epoch() == ShardDescriptor.FIRST_EPOCH
+                    && fillProgress.awaits(page.fromKey()));
+    taking.ifPresent(shard -> page.store(shard, batch));
+    engine.apply(batch);
+    if (taking.isPresent() && (page.isFirst() || page.after().isDone())) {
+      reload();
+    } else if (taking.isPresent()) {
+      fillProgress = page.after();
+    }
+    return new WriteResult.Ended(new Outcome.Replaced(counters.version()));
+  }
+
   /** Jumps to a later time if that shortens no life. */
   private void catchUp(long millis, Batch batch) {
     if (millis > counters.stampMillis() && !hasExpiryRows()) {
@@ -470,6 +499,10 @@ public final class KeyValueMachine implements StateMachine {
 
   private void configure(ShardSettings settings, HashRange own, Batch batch) {
     time.configure(settings, batch);
+    if (fillProgress.isDone()) {
+      batch.delete(EngineKeys.FILL);
+      fillProgress = FillProgress.NONE;
+    }
     long before = counters.version();
     counters = counters.atLeast(settings.versionsAbove());
     if (settings.keepsMoreThan(settingsOf(state))) {

@@ -33,16 +33,15 @@ public record LockPage(List<PartitionLocks> locks, Optional<String> next) {
         .shardState()
         .map(ShardState::range)
         .filter(own -> own.contains(hashOf(cursor)))
-        .map(
-            own ->
-                read(machine.keyValues().orElseThrow().transactions().locks(), own, homes, cursor));
+        .map(own -> read(machine.keyValues().orElseThrow(), own, homes, cursor));
   }
 
-  private static LockPage read(
-      LockTable table, HashRange own, List<HashRange> homes, String cursor) {
+  /** The same for some hashes of a shard. */
+  public static LockPage read(
+      KeyValueMachine machine, HashRange own, List<HashRange> homes, String cursor) {
     var wanted = new TreeMap<String, PartitionLocks>();
-    table.all().stream()
-        .filter(PartitionLocks::hasWrites)
+    machine.transactions().locks().all().stream()
+        .filter(each -> each.hasWrites() && own.contains(each.hash()))
         .filter(each -> homes.stream().anyMatch(home -> home.contains(each.attempt().homeHash())))
         .forEach(
             each ->

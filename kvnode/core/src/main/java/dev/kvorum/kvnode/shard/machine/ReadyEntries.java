@@ -21,8 +21,8 @@ record ReadyEntries(Engine engine, ShardLineage shardLineage) {
   /**
    * A shard command is a batch of its own: the entries after it need the engine that it produces.
    * So is the removal of expired keys and old changes, which needs an engine with all entries
-   * before it, and a load of a backup's rows. Commands that rewrite stored values are few in a
-   * batch: a megabyte of them could rewrite gigabytes.
+   * before it, and a load of a backup's or a survivor's rows. Commands that rewrite stored values
+   * are few in a batch: a megabyte of them could rewrite gigabytes.
    */
   int count(List<Entry> entries, Optional<ShardState> state, Counters counters) {
     int others = 0;
@@ -46,7 +46,7 @@ record ReadyEntries(Engine engine, ShardLineage shardLineage) {
   static boolean isAlone(Entry entry) {
     return switch (entry.kind()) {
       case SHARD -> true;
-      case COMMAND -> CommandCodec.isExpire(entry.data()) || CommandCodec.isLoad(entry.data());
+      case COMMAND -> !CommandCodec.isProposal(entry.data());
       case NOOP, MEMBERSHIP -> false;
     };
   }

@@ -138,9 +138,7 @@ final class ShardTime {
   void split(HashRange kept, HashRange child, Batch batch) {
     own = kept;
     if (isStored) {
-      TimeState inherited =
-          state.date().map(date -> state.withDate(0, date.aheadMillis())).orElse(state);
-      batch.put(EngineKeys.time(child.from()), inherited.within(child).encode());
+      batch.put(EngineKeys.time(child.from()), state.inheritedBy(child).encode());
       store(state.within(kept), batch);
     }
   }

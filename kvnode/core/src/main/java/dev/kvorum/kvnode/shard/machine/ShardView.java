@@ -80,12 +80,7 @@ public final class ShardView implements AutoCloseable {
 
   /** The tickets of those attempts that this shard has decided. Any thread. */
   public Map<AttemptId, Tickets> decisionsOf(List<AttemptId> attempts) {
-    Map<AttemptId, Tickets> found = new TreeMap<>();
-    for (AttemptId attempt : attempts) {
-      Optional.ofNullable(decisions.get(attempt))
-          .ifPresent(decided -> found.put(attempt, decided.tickets()));
-    }
-    return found;
+    return DecisionTable.ticketsOf(decisions, attempts);
   }
 
   /**

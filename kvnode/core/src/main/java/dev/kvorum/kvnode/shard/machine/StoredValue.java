@@ -122,6 +122,13 @@ public record StoredValue(
     return headerBytes(bytes) == STAMPED_BYTES ? number(bytes, PROLONGED_BYTES) : BEFORE_ALL_GAPS;
   }
 
+  /** A copy of an encoded value with another version. */
+  static byte[] withVersion(byte[] bytes, long version) {
+    byte[] changed = bytes.clone();
+    NUMBERS.set(changed, 1, version);
+    return changed;
+  }
+
   /** Adds to all times of an encoded value, which are the numbers after its version. */
   static byte[] shifted(byte[] bytes, long millis) {
     int end = headerBytes(bytes);

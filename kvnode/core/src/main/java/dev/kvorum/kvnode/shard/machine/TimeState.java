@@ -26,7 +26,7 @@ public record TimeState(Optional<LoggedDate> date, List<TimeGap> gaps, long shif
   private static final byte FORMAT = 1;
 
   /**
-   * @param term of the leader that has logged it; 0 in the child of a split
+   * @param term of the leader that has logged it; 0 in a shard that has inherited it
    * @param aheadMillis how far the date was ahead of the shard's time
    */
   public record LoggedDate(long term, long aheadMillis) {}
@@ -96,6 +96,11 @@ public record TimeState(Optional<LoggedDate> date, List<TimeGap> gaps, long shif
 
   TimeState without(TimeGap.Phase phase) {
     return withGaps(gaps.stream().filter(gap -> gap.phase() != phase));
+  }
+
+  /** For a new shard that goes on with some hashes of this one, and counts its terms anew. */
+  TimeState inheritedBy(HashRange range) {
+    return date.map(last -> withDate(0, last.aheadMillis())).orElse(this).within(range);
   }
 
   TimeState within(HashRange range) {

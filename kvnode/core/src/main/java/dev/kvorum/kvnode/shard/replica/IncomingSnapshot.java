@@ -138,6 +138,11 @@ final class IncomingSnapshot {
         .ifPresent(this::drop);
   }
 
+  /** Drops a partly received snapshot at once. */
+  void abandon() {
+    receiving.ifPresent(this::drop);
+  }
+
   /**
    * Accepts nothing yet, but replies. Otherwise the sender gives up, and begins anew again and
    * again.

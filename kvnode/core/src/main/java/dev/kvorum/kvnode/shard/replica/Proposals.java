@@ -346,8 +346,13 @@ final class Proposals implements StateMachine.Applied {
     logIsFull = context.wal().retainedBytes(options.replica()) > logBytesMax;
   }
 
-  void endAll() {
+  /** Ends the proposed writes as unknown. */
+  void endWrites() {
     writes.endAll();
+  }
+
+  void endAll() {
+    endWrites();
     entries.end();
     admission.close();
   }

@@ -331,6 +331,28 @@ public final class RaftReplica {
     inbox.execute(core -> core.markCommitted(index));
   }
 
+  /**
+   * Makes this replica a survivor for good: it leaves its group, serves no request, and applies all
+   * that its log has (safety rule D7).
+   */
+  public void seal() {
+    driver.seal();
+  }
+
+  public boolean isSealed() {
+    return driver.isSealed();
+  }
+
+  /** Whether it is sealed and has applied its whole log, so that its state never changes again. */
+  public boolean isComplete() {
+    return driver.isComplete();
+  }
+
+  /** The answer comes on the replica thread; a replica that has ended gives none. */
+  public void findLogEnd(Consumer<LogEnd> answer) {
+    inbox.execute(core -> answer.accept(LogEnd.of(id(), core, context.wal(), machine)));
+  }
+
   /** A stale read asks for a more exact age of this replica's state. */
   public void probe() {
     inbox.probe();

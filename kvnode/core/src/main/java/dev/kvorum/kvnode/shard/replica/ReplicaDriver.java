@@ -52,6 +52,8 @@ final class ReplicaDriver {
 
   private long lastTick;
   private long nextRoundTrips;
+  private volatile boolean isSealed;
+  private volatile boolean isComplete;
 
   ReplicaDriver(
       ReplicaOptions options,
@@ -138,6 +140,22 @@ final class ReplicaDriver {
     return reads.freshAsOfNanos();
   }
 
+  /** See {@link RaftReplica#seal}. Thread-safe. */
+  void seal() {
+    isSealed = true;
+    inbox.wake();
+  }
+
+  /** Thread-safe. */
+  boolean isSealed() {
+    return isSealed;
+  }
+
+  /** See {@link RaftReplica#isComplete}. Thread-safe. */
+  boolean isComplete() {
+    return isComplete;
+  }
+
   /** The first half of a turn, followed by {@link #apply}. Returns the number of inputs handled. */
   int doWork() {
     if (inbox.isClosed()) { // it was woken before it closed
@@ -148,6 +166,9 @@ final class ReplicaDriver {
     // RaftCore.tick.
     long now = context.clock().nanos();
     context.runningTime().at(now);
+    if (isSealed) {
+      return doSealedWork(now);
+    }
     updateRoundTrips(now);
     core.tick(now);
     core.setCatchingUp(
@@ -184,9 +205,55 @@ final class ReplicaDriver {
     return work;
   }
 
+  /**
+   * The core gets no ticks and no messages, so its log stays as it is. Its entries count as
+   * committed only when the node's disk says that this replica is a survivor. Otherwise a restart
+   * could bring it back into its group with entries applied that were never committed.
+   */
+  private int doSealedWork(long now) {
+    endRequests();
+    install.abandonReceiving();
+    int work = turn.size();
+    for (; !turn.isEmpty(); turn.removeFirst()) {
+      switch (turn.getFirst()) {
+        case ReplicaInput.Persisted _, ReplicaInput.Task _ -> handle(turn.getFirst(), now);
+        case ReplicaInput.Received(Message message) -> inbound.handled(message);
+        default -> inbox.refuseIfRequest(turn.getFirst());
+      }
+    }
+    boolean appliesAll = core.hasState() && context.map().isSavedSurvivor(options.replica());
+    if (appliesAll) {
+      core.markCommitted(Long.MAX_VALUE);
+    }
+    for (Effects effects = core.effects(); !effects.isEmpty(); effects = core.effects()) {
+      effects.persist().ifPresent(this::persist);
+      effects.apply().ifPresent(applier::add);
+    }
+    inbound.turnEnded();
+    applier.tick();
+    install.tick(core, now);
+    proposals.tick(now, compactor.logBytesMax());
+    proposals.countHeap();
+    if (!install.isUnderWay()) {
+      compactor.check(core, machine, core.applied());
+    }
+    published.engine(install, compactor);
+    published.status(core.status());
+    isComplete =
+        appliesAll && !install.isUnderWay() && core.applied() == core.lastPosition().index();
+    if (!inbox.isEmpty()) {
+      inbox.wake();
+    }
+    return work;
+  }
+
   /** The second half of a turn: applies a batch of committed entries. */
   void apply() {
     if (inbox.isClosed() || !applier.canApply()) {
+      return;
+    }
+    if (isSealed) {
+      applySealed();
       return;
     }
     OptionalLong applied = applier.applySome(core, proposals);
@@ -208,6 +275,14 @@ final class ReplicaDriver {
     }
   }
 
+  /** No client learns an outcome: the successor may be filled from another survivor. */
+  private void applySealed() {
+    applier.applySome(core, (_, _) -> {}).ifPresent(core::applied);
+    if (applier.canApply()) {
+      inbox.wake();
+    }
+  }
+
   /** The replica may have been opened during the stall. */
   void stalled(long nanos) {
     core.stalled(Math.min(nanos, context.clock().nanos() - lastTick));
@@ -215,7 +290,8 @@ final class ReplicaDriver {
 
   boolean wantsTicks() {
     return !inbox.isClosed()
-        && (!core.isQuiescent()
+        && (isSealed
+            || !core.isQuiescent()
             || published.pending() > 0
             || hold.isActive()
             || proposals.wantsTicks()
@@ -229,7 +305,7 @@ final class ReplicaDriver {
 
   /** When this replica needs a turn though nothing else happens. */
   OptionalLong wakeAtNanos() {
-    return inbox.isClosed() || hold.isActive() || admission.isExhausted()
+    return inbox.isClosed() || isSealed || hold.isActive() || admission.isExhausted()
         ? OptionalLong.empty()
         : proposals.nextExpiryNanos();
   }
@@ -261,15 +337,21 @@ final class ReplicaDriver {
   void endAll() {
     turn.forEach(inbox::put); // of a turn that damage has cut short; the closed inbox refuses them
     turn.clear();
+    endRequests();
+    proposals.endAll();
+    install.close();
+    inbound.end();
+  }
+
+  private void endRequests() {
+    published.withdrawReadGuarantees();
     changeWaiters.close();
     lockQueue.endAll();
     hold.endAll();
-    proposals.endAll();
+    proposals.endWrites();
     reads.endAll();
     published.pending(0);
     outgoing.close();
-    install.close();
-    inbound.end();
   }
 
   private void updateRoundTrips(long now) {
@@ -363,7 +445,7 @@ final class ReplicaDriver {
   }
 
   private void send(Message message) {
-    if (missingState.maySend(message)) {
+    if (!isSealed && missingState.maySend(message)) {
       context.send(message);
     }
   }

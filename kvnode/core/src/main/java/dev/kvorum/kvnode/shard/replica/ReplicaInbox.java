@@ -150,20 +150,25 @@ final class ReplicaInbox {
     for (ReplicaInput replicaInput = inputs.poll();
         replicaInput != null;
         replicaInput = inputs.poll()) {
-      switch (replicaInput) {
-        case PendingWrite write -> {
-          requestTaken();
-          refuse(write);
-        }
-        case PendingRead read -> {
-          requestTaken();
-          read.end(new ReadResult.Refused(new Outcome.NoLeader()));
-        }
-        case ReplicaInput.Received _,
-            ReplicaInput.Persisted _,
-            ReplicaInput.Task _,
-            ReplicaInput.HoldStep _ -> {}
+      refuseIfRequest(replicaInput);
+    }
+  }
+
+  /** Ends a client's write or read that will never be handled. */
+  void refuseIfRequest(ReplicaInput replicaInput) {
+    switch (replicaInput) {
+      case PendingWrite write -> {
+        requestTaken();
+        refuse(write);
       }
+      case PendingRead read -> {
+        requestTaken();
+        read.end(new ReadResult.Refused(new Outcome.NoLeader()));
+      }
+      case ReplicaInput.Received _,
+          ReplicaInput.Persisted _,
+          ReplicaInput.Task _,
+          ReplicaInput.HoldStep _ -> {}
     }
   }
 

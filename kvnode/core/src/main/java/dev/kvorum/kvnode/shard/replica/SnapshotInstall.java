@@ -134,6 +134,11 @@ final class SnapshotInstall {
     incoming.restore(receivedFile.orElseThrow(), machine.engine(), () -> restored(index));
   }
 
+  /** No more chunks will come. A snapshot that is complete is still installed. */
+  void abandonReceiving() {
+    incoming.abandon();
+  }
+
   void close() {
     incoming.close();
   }

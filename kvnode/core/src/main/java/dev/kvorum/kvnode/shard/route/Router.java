@@ -13,6 +13,7 @@ import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.FillPage;
 import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.StepCodec;
@@ -335,6 +336,12 @@ public final class Router implements KeyValueStore {
         () -> CommandCodec.load(rows),
         PendingWrite.DiskSpace.USED,
         deadlineNanos);
+  }
+
+  /** Stores an encoded {@link FillPage} in the successor of a fenced shard. */
+  public Outcome.OfWrite fill(long shard, byte[] page, long deadlineNanos) {
+    return sendToShard(
+        shard, FeatureLevel.SURVIVORS, page::clone, PendingWrite.DiskSpace.USED, deadlineNanos);
   }
 
   /** Counts or dismisses the undecided outages of a shard. */

@@ -379,7 +379,8 @@ class RouterRetryTest {
             before.restores(),
             List.of(),
             before.topology(),
-            0));
+            0,
+            before.recoveries()));
   }
 
   private ShardDescriptor parent(HashRange range, ShardChange shardChange) {

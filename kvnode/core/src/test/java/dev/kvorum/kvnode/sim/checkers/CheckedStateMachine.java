@@ -42,6 +42,10 @@ public record CheckedStateMachine(
         entries.getFirst(),
         next);
     entries.forEach(this::checkLevel);
+    if (isSurvivor()) { // its group may have committed other entries, or none
+      machine.apply(entries, applied);
+      return;
+    }
     Map<Long, WriteResult> ends = new HashMap<>();
     try {
       machine.apply(entries, new Listening(ends, applied));
@@ -82,11 +86,15 @@ public record CheckedStateMachine(
     }
   }
 
+  private boolean isSurvivor() {
+    return node.map().flatMap(map -> map.recoveries().survivor(replica)).isPresent();
+  }
+
   private boolean readsAfterItsWrite(Entry entry) {
     return entry.kind() == EntryKind.SHARD
         || entry.kind() == EntryKind.COMMAND
             && machine.keyValues().isPresent()
-            && CommandCodec.isExpire(entry.data());
+            && (CommandCodec.isExpire(entry.data()) || CommandCodec.isFill(entry.data()));
   }
 
   private void record(Entry entry, Map<Long, WriteResult> ends, Applied applied) {

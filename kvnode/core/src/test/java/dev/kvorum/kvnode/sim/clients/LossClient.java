@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -89,8 +90,12 @@ public final class LossClient {
             });
   }
 
-  public void fenced(HashRange range) {
+  /** Acknowledged writes of these hashes may be missing in the end. */
+  public void mayLose(HashRange range) {
     lost.add(range);
+  }
+
+  public void fenced(HashRange range) {
     REGISTERS.stream()
         .filter(key -> range.contains(hash(key)) && versions.containsKey(key))
         .findFirst()
@@ -122,13 +127,14 @@ public final class LossClient {
       if (!(found instanceof Outcome.Found)
           && lost.stream().noneMatch(range -> range.contains(hash(key)))) {
         SimFailure.check(
-            found instanceof Outcome.Missing && saved.contains(key),
+            found instanceof Outcome.Missing && saved.contains(key) && !lost.isEmpty(),
             "an acknowledged write of a sound shard is there, or saved",
             key,
             found);
         context.totals().count("acknowledged writes that were only saved");
       }
     }
+    new TreeMap<>(versions).forEach((key, version) -> checkVersion(node, store, key, version));
     for (WatchPosition position : watches) {
       ChangesResult answer =
           store.changes(
@@ -145,6 +151,18 @@ public final class LossClient {
     REGISTERS.forEach(
         key ->
             SimFailure.check(write(node, store, key), "each shard takes writes in the end", key));
+  }
+
+  private void checkVersion(SimNode node, KeyValueStore store, String key, long acknowledged) {
+    Outcome read = store.read(NAME, SimClient.bytes(key), Consistency.LINEARIZABLE, deadline(node));
+    SimFailure.check(
+        read instanceof Outcome.Found found
+            ? found.version() >= acknowledged
+            : lost.stream().anyMatch(range -> range.contains(hash(key))),
+        "a key outside the lost shards is there, and no ETag falls",
+        key,
+        acknowledged,
+        read);
   }
 
   private boolean write(SimNode node, KeyValueStore store, String key) {

@@ -1,9 +1,8 @@
 package dev.kvorum.kvnode.sim.faults;
 
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
-import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
-import dev.kvorum.kvnode.backup.CutRefusedException;
+import dev.kvorum.kvnode.backup.RecoveryPlan;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
@@ -13,14 +12,13 @@ import dev.kvorum.kvnode.meta.LossCommand;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.meta.NodeHealth;
-import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.OperationCommand;
 import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardLoss;
 import dev.kvorum.kvnode.meta.balance.InitialPlacement;
 import dev.kvorum.kvnode.node.NodeComponents;
-import dev.kvorum.kvnode.shard.machine.LockPage;
+import dev.kvorum.kvnode.sim.Feature;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.clients.LossClient;
 import dev.kvorum.kvnode.sim.clients.MetaClient;
@@ -35,6 +33,9 @@ import java.util.SplittableRandom;
  * Makes a keyspace with one replica, reshards it, and takes a node from it among the other faults.
  * Then it does what {@code --lost} does, through any node: it fences the lost shards, saves the
  * undecided writes, and goes on empty or drops the keyspace. It takes each drop back.
+ *
+ * <p>With {@link Feature#SURVIVORS} the keyspace has two replicas, and goes on from the one that is
+ * left. That one has all acknowledged writes, so none may be lost unless it is refused.
  */
 public final class LossAdministrator {
   private static final long HISTORY_MILLIS = 2_000;
@@ -146,24 +147,20 @@ public final class LossAdministrator {
     long now = core.context().clock().wallMillis();
     Optional<Keyspace> found = keyspace().flatMap(newest -> map.keyspace(newest.id()));
     if (found.isEmpty()) {
-      if (context.hasFaults() && keyspace().isEmpty() && map.level() >= FeatureLevel.LOST_SHARDS) {
+      if (context.hasFaults() && keyspace().isEmpty() && map.level() >= level()) {
         create(core, map, now);
       }
       return;
     }
     Keyspace keyspace = found.get();
-    Optional<ShardLoss> loss =
-        nodes.stream()
-            .flatMap(node -> node.clusterView().stream())
-            .findFirst()
-            .map(view -> view.evidenceOfLoss(map, _ -> NodeHealth.SOUND).of(keyspace))
-            .filter(each -> !each.shards().isEmpty());
+    var steps = new RecoverySteps(context, core, keyspace);
+    Optional<ShardLoss> loss = steps.loss(nodes, _ -> NodeHealth.SOUND);
     if (keyspace.isDropped() || keyspace.settings().closed() && random.nextInt(4) == 0) {
       send(core, new KeyspaceCommand.Undrop(keyspace.id(), now));
-    } else if (loss.isPresent() && !context.hasRequests() && hasNoUsableNode(map)) {
+    } else if (loss.isPresent() && !context.hasRequests() && hasTooFewUsableNodes(map)) {
       map.nodes().forEach(node -> send(core, new NodeCommand.NodeUndrained(node.id())));
     } else if (loss.isPresent()) {
-      giveUp(core, map, loss.get(), now);
+      giveUp(steps, map, loss.get(), now);
     } else if (context.hasFaults() && random.nextInt(5) == 0) {
       send(
           core,
@@ -173,13 +170,17 @@ public final class LossAdministrator {
   }
 
   /** Then the successor of a lost shard waits for a node, and the status says so. */
-  private static boolean hasNoUsableNode(ClusterState map) {
-    return map.nodes().stream().noneMatch(node -> node.state().isUsable());
+  private boolean hasTooFewUsableNodes(ClusterState map) {
+    return map.nodes().stream().filter(node -> node.state().isUsable()).count() < replicas();
+  }
+
+  private int replicas() {
+    return context.scenario().has(Feature.SURVIVORS) ? 2 : 1;
   }
 
   private void create(NodeComponents core, ClusterState map, long now) {
     new InitialPlacement(map, _ -> true)
-        .choose(3, 1)
+        .choose(3, replicas())
         .map(shards -> shards.stream().map(KeyspaceCommand.ShardNodes::new).toList())
         .ifPresent(
             shards ->
@@ -195,41 +196,56 @@ public final class LossAdministrator {
                         now)));
   }
 
-  private void giveUp(NodeComponents core, ClusterState map, ShardLoss loss, long now) {
+  private int level() {
+    return replicas() > 1 ? FeatureLevel.SURVIVORS : FeatureLevel.LOST_SHARDS;
+  }
+
+  private void giveUp(RecoverySteps steps, ClusterState map, ShardLoss loss, long now) {
     Keyspace keyspace = loss.keyspace();
-    List<Long> silent = loss.silentNodes().stream().map(NodeInfo::id).toList();
-    if (!loss.fence(now).shards().isEmpty()) {
-      if (silent.stream().allMatch(nemesis::isLost)
-          && loss.refusalToFence(map, loss.ids(), silent).isEmpty()) {
-        send(core, loss.fence(now));
-      }
+    if (!steps.fence(loss, nemesis::isLost)) {
       return;
     }
+    List<ShardDescriptor> awaiting = LossCommand.awaitingSuccessor(map, keyspace.name());
     for (ShardDescriptor shard : map.fencedShardsOf(keyspace.name())) {
       if (fenced.add(shard.id())) {
         client.fenced(shard.range());
         context.totals().count("shards fenced");
       }
     }
-    try {
-      for (var cursor = Optional.of(LockPage.FIRST); cursor.isPresent(); ) {
-        LockPage page = core.backups().undecided(map, keyspace, cursor.get());
-        client.saved(page);
-        cursor = page.next();
-      }
-    } catch (CutRefusedException e) {
-      return; // the next turn begins again, as a user would
+    if (replicas() == 1) {
+      awaiting.forEach(shard -> client.mayLose(shard.range()));
+      steps
+          .save(client::saved)
+          .ifPresent(
+              replace ->
+                  steps.send(
+                      random.nextInt(4) == 0
+                          ? new KeyspaceCommand.Drop(keyspace.id(), 720, now)
+                          : replace));
+    } else if (!awaiting.isEmpty()) {
+      goOnFromSurvivors(steps, loss);
     }
-    send(
-        core,
-        random.nextInt(4) == 0
-            ? new KeyspaceCommand.Drop(keyspace.id(), 720, now)
-            : new LossCommand.Replace(keyspace.id(), loss.ids(), now));
+  }
+
+  /** Now and then the command is killed after its choice. */
+  private void goOnFromSurvivors(RecoverySteps steps, ShardLoss loss) {
+    RecoveryPlan plan = steps.plan(loss);
+    if (!plan.isFinal() || !plan.refused().isEmpty() && context.hasFaults()) {
+      return;
+    }
+    for (RecoveryPlan.Part part : plan.parts()) {
+      if (!plan.refused().isEmpty()) {
+        client.mayLose(part.range());
+      }
+      context.totals().count(part.source().isPresent() ? "survivors chosen" : "survivors missing");
+    }
+    if (steps.choose(plan) && random.nextInt(4) > 0) {
+      steps.save(client::saved).ifPresent(steps::send);
+    }
   }
 
   private void send(NodeComponents core, MetaCommand command) {
-    context.trace().note("lost shards", 0, command.toString().hashCode(), () -> "wants " + command);
-    core.router().change(command, core.context().clock().nanos() + SECOND);
+    RecoverySteps.send(context, core, command);
   }
 
   private Optional<Keyspace> keyspace() {

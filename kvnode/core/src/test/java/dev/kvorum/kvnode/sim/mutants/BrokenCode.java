@@ -1,7 +1,9 @@
 package dev.kvorum.kvnode.sim.mutants;
 
+import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.log.DiskFile;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Operation.Merge;
 import dev.kvorum.kvnode.meta.OperationPhase;
 import dev.kvorum.kvnode.meta.ShardSettings;
@@ -89,5 +91,9 @@ public final class BrokenCode {
   /** Notices only that a history is turned on. */
   public static boolean beginsHistory(ShardSettings settings, ShardSettings before) {
     return settings.historyMillis() > 0 && before.historyMillis() == 0;
+  }
+
+  public static KeyRange noKeys(HashRange ignored) {
+    return new KeyRange(new byte[] {1}, new byte[] {1});
   }
 }

@@ -525,6 +525,19 @@ public enum Mutant {
   /** The locks of a lost home are dropped without being saved (safety rule D6). */
   SAVES_NO_LOCKS(Scenario.Kind.RECOVERED, RepairMutations.savesNoLocks()),
 
+  /** A successor serves before it has all keys of its survivor (safety rule D7). */
+  OPENS_A_SUCCESSOR_EARLY(Scenario.Kind.RECOVERED, RepairMutations.opensASuccessorEarly()),
+
+  /** The keys of a survivor keep versions below those of lost writes (safety rule D7). */
+  KEEPS_SURVIVING_VERSIONS(Scenario.Kind.RECOVERED, RepairMutations.keepsTheVersionsOfASurvivor()),
+
+  /** A successor aborts the transactions that its survivor has committed (safety rule D7). */
+  DROPS_SURVIVING_DECISIONS(
+      Scenario.Kind.RECOVERED, RepairMutations.dropsTheDecisionsOfASurvivor()),
+
+  /** A successor applies a write again that its survivor has a record of (safety rule D7). */
+  DROPS_SURVIVING_RECORDS(Scenario.Kind.RECOVERED, RepairMutations.dropsTheRecordsOfASurvivor()),
+
   /** A node keeps a record of each replica that it has ever removed. */
   REMEMBERS_EACH_REPLICA(Scenario.Kind.AGED, GrowthMutations.remembersEachReplica()),
 

@@ -12,6 +12,8 @@ import java.util.function.Supplier;
 final class RepairMutations {
   private static final String REBUILT = "shard.hosting.RebuiltEngine";
 
+  private static final String SURVIVOR_ROWS = "shard.machine.SurvivorRows";
+
   private RepairMutations() {}
 
   static Mutation appliesWithoutState() {
@@ -74,11 +76,35 @@ final class RepairMutations {
 
   static Mutation reusesLostVersions() {
     return Mutation.replaces(
-        "meta.LossCommand", "replaceFenced", "meta.ShardSettings.above", (code, _) -> code.pop2());
+        "meta.LossCommand",
+        "askForSuccessors",
+        "meta.ShardSettings.above",
+        (code, _) -> code.pop2());
   }
 
   static Mutation savesNoLocks() {
     return Mutation.skips(
-        "backup.BackupCoordinator", "undecided", "meta.ShardPhase.isFenced", CodeBuilder::iconst_1);
+        "backup.UndecidedLocks", "ask", "meta.ShardPhase.isFenced", CodeBuilder::iconst_1);
+  }
+
+  static Mutation opensASuccessorEarly() {
+    return Mutation.returns("control.ShardReconciler", "awaitsKeys", false);
+  }
+
+  static Mutation keepsTheVersionsOfASurvivor() {
+    return Mutation.replaces(
+        SURVIVOR_ROWS,
+        "withNewVersion",
+        "shard.machine.StoredValue.withVersion",
+        (code, _) -> code.pop2());
+  }
+
+  static Mutation dropsTheDecisionsOfASurvivor() {
+    return Mutation.redirects(
+        SURVIVOR_ROWS, "spaces", "shard.machine.EngineKeys.decisions", "noKeys");
+  }
+
+  static Mutation dropsTheRecordsOfASurvivor() {
+    return Mutation.redirects(SURVIVOR_ROWS, "spaces", "shard.machine.EngineKeys.dedupe", "noKeys");
   }
 }

@@ -49,7 +49,10 @@ class FaultSweepTest {
     List<SweepCase> all = new ArrayList<>(allCasesOf(SweptOperation.SPLIT));
     all.addAll(allCasesOf(SweptOperation.MERGE));
     Collections.shuffle(all, new SplittableRandom(1));
-    run(all.subList(0, Integer.getInteger("sweep.cases", 24)));
+    int count = Integer.getInteger("sweep.cases", 24);
+    List<SweepCase> recoveries = allCasesOf(SweptOperation.RECOVERY);
+    Collections.shuffle(recoveries, new SplittableRandom(1));
+    run(Stream.concat(all.stream().limit(count), recoveries.stream().limit(count / 4)).toList());
   }
 
   @Test
@@ -62,6 +65,12 @@ class FaultSweepTest {
   @Tag("slow")
   void noFaultAtAnyStepOfAMergeLosesAnything() {
     run(allCasesOf(SweptOperation.MERGE));
+  }
+
+  @Test
+  @Tag("slow")
+  void noFaultAtAnyStepOfARecoveryLosesAnything() {
+    run(allCasesOf(SweptOperation.RECOVERY));
   }
 
   /** Draws operations, engines and pairs of faults, for {@code -Dsweep.minutes=}. */
@@ -79,7 +88,7 @@ class FaultSweepTest {
 
   private static List<SweepCase> allCasesOf(SweptOperation operation) {
     List<SweepCase> cases = new ArrayList<>();
-    for (Lag lag : Lag.values()) {
+    for (Lag lag : operation.lags()) {
       var setting = new Setting(operation, EngineKind.ROCKSDB, lag);
       Pace pace = lag == Lag.NONE ? Pace.SLOW_REPAIR : Pace.SLOW_COPIES;
       for (int step = 0; step < steps(setting); step++) {
@@ -94,10 +103,11 @@ class FaultSweepTest {
   }
 
   private static Setting drawSetting(RandomGenerator random) {
+    SweptOperation operation = draw(SweptOperation.values(), random);
     return new Setting(
-        draw(SweptOperation.values(), random),
+        operation,
         draw(EngineKind.values(), random),
-        draw(Lag.values(), random));
+        draw(operation.lags().toArray(Lag[]::new), random));
   }
 
   private static SweepCase drawPair(Setting setting, RandomGenerator random) {

@@ -117,7 +117,7 @@ class LostShardRulesTest {
     List<Outcome.OfWrite> answer =
         send(cluster.node(0), new Transaction(List.of(put(0), put(1)), Optional.empty()));
     ShardLoss loss = fence();
-    cluster.propose(new LossCommand.Replace(loss.keyspace().id(), loss.ids(), 0));
+    cluster.propose(new LossCommand.Replace(loss.keyspace().id(), loss.ids(), List.of(), 0));
     cluster.until(
         "it has ended", () -> !answer.isEmpty() && cluster.map().fencedShardsOf(NAME).isEmpty());
     List<Outcome.OfWrite> later = send(cluster.node(0), put(0));

@@ -36,9 +36,9 @@ record SweepCase(Setting setting, List<Strike> strikes) {
 
   /** Each fault passes after a moment. */
   enum Fault {
-    /** Strikes the shard that gives keys away: the parent or the donor. */
+    /** Strikes the shard that gives keys away: the parent, the donor or the survivor. */
     READ_ERROR_IN_SOURCE,
-    /** Strikes the shard that takes keys over: the child or the receiver. */
+    /** Strikes the shard that takes keys over: the child, the receiver or the successor. */
     READ_ERROR_IN_TARGET,
     /** Stops the writes of the node's whole store, as an error in RocksDB does. */
     WRITE_ERROR,

@@ -67,6 +67,7 @@ final class SweepRun implements AutoCloseable {
   private final SweepClient client;
   private final LaggingNode lagging;
   private final BooleanSupplier isDriverDone;
+  private final long firstShard;
   private int millis;
   private int probesUntilMillis = WRITING_MILLIS;
 
@@ -76,6 +77,7 @@ final class SweepRun implements AutoCloseable {
     var shape = new Scenario.Shape(operation.nodes, operation.shardsBefore, 3, setting.engine());
     cluster = DirectedCluster.of(shape, LIMITS, DirectedCluster.WAL);
     cluster.raiseLevel();
+    firstShard = cluster.shard();
     client = new SweepClient(cluster);
     lagging = new LaggingNode(cluster, setting);
     faults = new SweepFaults(cluster, lagging);
@@ -111,7 +113,7 @@ final class SweepRun implements AutoCloseable {
         }
       }
       for (ShardDescriptor shard : dataShards()) {
-        (shard.id() == cluster.shard() ? ofFirst : ofOthers).addAll(shard.replicas());
+        (shard.id() == firstShard ? ofFirst : ofOthers).addAll(shard.replicas());
       }
       passOneMilli();
     }
@@ -160,7 +162,9 @@ final class SweepRun implements AutoCloseable {
     };
   }
 
-  /** The first shard is the parent of a split, and the receiver of a merge. */
+  /**
+   * The first shard is the parent of a split, the receiver of a merge, and the one that is lost.
+   */
   private List<Placement> places(SweepCase.Strike strike, Plan plan) {
     boolean isMerge = setting.operation() == SweptOperation.MERGE;
     return switch (strike.fault()) {
@@ -210,6 +214,7 @@ final class SweepRun implements AutoCloseable {
         replica.isEngineFree(),
         replica.machine().keyValues().orElseThrow().isNeeded(),
         replica.machine().keyValues().orElseThrow().transactions().isEmpty(),
+        replica.machine().keyValues().orElseThrow().fillProgress().bytes(),
         engine.isUnfinished(),
         engine.sourceReplica(),
         engine.progress(),

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.sim.tests;
 import dev.kvorum.kvnode.meta.MemberCommand;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.sim.clients.RestoreClient;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
@@ -20,7 +21,9 @@ enum SweptOperation {
   /** The client writes pairs of keys in transactions across both shards. */
   TRANSACTIONS(3, 2, 2),
   /** A backup is restored twice, so that the second keyspace replaces the first. */
-  RESTORE(3, 1, 1);
+  RESTORE(3, 1, 1),
+  /** The first shard has lost two of its replicas, and goes on from the third. */
+  RECOVERY(5, 2, 2);
 
   final int nodes;
   final int shardsBefore;
@@ -35,6 +38,11 @@ enum SweptOperation {
   /** Whether replicas take keys over from others on their node. */
   boolean copiesKeys() {
     return shardsBefore != shardsAfter;
+  }
+
+  /** No node can lag while the shard has no leader, whose log it could miss. */
+  List<SweepCase.Lag> lags() {
+    return this == RECOVERY ? List.of(SweepCase.Lag.NONE) : List.of(SweepCase.Lag.values());
   }
 
   boolean replacesAReplica() {
@@ -57,6 +65,16 @@ enum SweptOperation {
         client.stopAfter(2);
         client.begin();
         return client::hasStopped;
+      }
+      case RECOVERY -> {
+        cluster.untilConverged();
+        RecoveryCommand.loseDisks(
+            cluster,
+            cluster.nodes().stream()
+                .filter(node -> cluster.isPlaced(shard.id(), node))
+                .limit(2)
+                .toList());
+        return new RecoveryCommand(cluster)::isDone;
       }
     }
     return () -> true;

@@ -5,16 +5,20 @@ import dev.kvorum.client.admin.AdminBodies.LostShards;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.LossInfo;
 import dev.kvorum.client.admin.ResourceId;
+import dev.kvorum.client.admin.SurvivorInfo;
 import dev.kvorum.client.admin.UndecidedWrites;
 import dev.kvorum.kvnode.backup.CutRefusedException;
+import dev.kvorum.kvnode.backup.RecoveryPlan;
 import dev.kvorum.kvnode.control.AdminRequestOutcome;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.QueryParameters;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.LossCommand;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardLoss;
@@ -29,12 +33,15 @@ import java.util.stream.Stream;
 
 /** Shows, fences and replaces the lost shards of a keyspace, on any node. */
 record LossService(ClusterControl cluster) {
+  private static final String ID_FORM = "\\d{1,18}";
   private static final String FORM =
       "The body is an object such as {\"shards\":[\"4\"],\"giveUp\":[\"2\"]}, with the ids of all lost shards, and ids or ordinals of nodes.";
 
   void bind(AdminRouter router) {
     router.on(AdminRoutes.LOST_SHARDS, call -> Answer.ok(describe(call.name())));
     router.on(AdminRoutes.FENCE_LOST_SHARDS, this::fence);
+    router.on(AdminRoutes.SURVIVORS, this::survivors);
+    router.on(AdminRoutes.CHOOSE_SURVIVORS, this::choose);
     router.on(AdminRoutes.REPLACE_LOST_SHARDS, this::replace);
     router.on(AdminRoutes.UNDECIDED_WRITES, this::undecided);
   }
@@ -73,7 +80,7 @@ record LossService(ClusterControl cluster) {
         Labels.id(shard.id()),
         shard.range().from(),
         shard.range().to(),
-        Labels.word(shard.phase()),
+        Labels.word(lost.phase()),
         lost.copies().stream().map(NodeInfo::label).toList(),
         lost.damaged().stream().map(NodeInfo::label).toList());
   }
@@ -86,13 +93,58 @@ record LossService(ClusterControl cluster) {
     return answer(cluster.losses().fence(evidence(state).of(keyspace), ids(body), nodes), keyspace);
   }
 
+  private Answer<SurvivorInfo> survivors(AdminCall call) {
+    ClusterState state = state();
+    Keyspace keyspace = KeyspaceService.known(state, call.name());
+    return Answer.ok(
+        keyspace.isLeaderless()
+            ? SurvivorAnswer.LEADERLESS
+            : new SurvivorAnswer(state, System.currentTimeMillis()).of(plan(state, keyspace)));
+  }
+
+  private Answer<ResourceId> choose(AdminCall call) {
+    ClusterState state = state();
+    Keyspace keyspace = KeyspaceService.known(state, call.name());
+    List<Long> shards = ids(body(call));
+    if (keyspace.isLeaderless()) {
+      return Answer.problem(ProblemType.CHANGE_REFUSED, "A leaderless keyspace has no survivors.");
+    }
+    RecoveryPlan plan = plan(state, keyspace);
+    return plan.isFinal()
+        ? answer(cluster.losses().choose(keyspace, shards, plan.command(keyspace)), keyspace)
+        : Answer.problem(
+            ProblemType.CHANGE_REFUSED,
+            "A lost shard isn't fenced, or a survivor has yet to apply its log.");
+  }
+
+  private RecoveryPlan plan(ClusterState state, Keyspace keyspace) {
+    if (state.level() < FeatureLevel.SURVIVORS) {
+      throw Problem.of(
+              ProblemType.CHANGE_REFUSED,
+              "Until the upgrade to 0.6.0 is finished, only a salvage saves a surviving replica: see docs/operate/lost-shards.md.")
+          .asException();
+    }
+    return cluster.backups().planRecovery(state, evidence(state).of(keyspace));
+  }
+
+  /** The replicas that the caller has seen chosen. */
+  private static List<Long> sources(AdminCall call) {
+    Optional<String> text = call.query().text("sources");
+    List<String> ids = text.map(all -> List.of(all.split(",", -1))).orElse(List.of());
+    if (!ids.stream().allMatch(id -> id.matches(ID_FORM))) {
+      throw QueryParameters.bad("sources", "has to list the chosen replicas, as 12,31.");
+    }
+    return ids.stream().map(Long::valueOf).toList();
+  }
+
   private Answer<ResourceId> replace(AdminCall call) {
     Keyspace keyspace = KeyspaceService.known(state(), call.name());
-    return answer(cluster.losses().replace(keyspace, ids(body(call))), keyspace);
+    return answer(cluster.losses().replace(keyspace, ids(body(call)), sources(call)), keyspace);
   }
 
   /**
-   * A node that has yet to hear of the fence would find no writes, so the caller names the shards.
+   * A node that has yet to hear of the fence would find no writes, so the caller names the shards,
+   * and the survivors that are chosen for them.
    */
   private Answer<UndecidedWrites> undecided(AdminCall call) {
     ClusterState state = state();
@@ -112,6 +164,9 @@ record LossService(ClusterControl cluster) {
       return Answer.problem(
           ProblemType.CHANGE_REFUSED,
           "The fenced shards that this node knows are %s.".formatted(fenced));
+    }
+    if (!LossCommand.Replace.hasSources(state, keyspace.name(), sources(call))) {
+      return Answer.problem(ProblemType.CHANGE_REFUSED, "This node knows other chosen survivors.");
     }
     try {
       LockPage page = cluster.backups().undecided(state, keyspace, cursor);
@@ -144,8 +199,7 @@ record LossService(ClusterControl cluster) {
         new LostShards(
             texts(json.path("shards")),
             json.has("giveUp") ? texts(json.path("giveUp")) : List.of());
-    if (body.shards().isEmpty()
-        || !body.shards().stream().allMatch(id -> id.matches("\\d{1,18}"))) {
+    if (body.shards().isEmpty() || !body.shards().stream().allMatch(id -> id.matches(ID_FORM))) {
       throw JsonRequestBody.bad(FORM);
     }
     call.audit().add(body);

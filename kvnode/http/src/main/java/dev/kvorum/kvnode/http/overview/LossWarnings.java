@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.http.overview.Warning.Severity;
 import dev.kvorum.kvnode.http.overview.Warning.Step;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.Recoveries;
 import dev.kvorum.kvnode.meta.ShardLoss;
 import dev.kvorum.kvnode.meta.ShardPhase;
 import dev.kvorum.kvnode.text.ShellWord;
@@ -44,8 +45,11 @@ record LossWarnings(Overview overview, Runbook runbook) {
   }
 
   private String advice(ShardLoss loss) {
-    if (loss.shards().stream().allMatch(lost -> lost.shard().phase() == ShardPhase.REPLACING)) {
-      return "Empty shards take their place as soon as enough nodes have room.";
+    if (loss.shards().stream().allMatch(lost -> lost.phase() == ShardPhase.REPLACING)) {
+      Recoveries recoveries = overview.state().recoveries();
+      return loss.shards().stream().anyMatch(lost -> recoveries.sourceOf(lost.shard()).isPresent())
+          ? "New shards are being filled from the surviving replicas. This shows how far they are:"
+          : "Empty shards take their place as soon as enough nodes have room.";
     }
     String awaited =
         loss.silentNodes().stream()

@@ -1,0 +1,139 @@
+package dev.kvorum.kvnode.backup;
+
+import dev.kvorum.kvnode.meta.ChooseSurvivors;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.Recoveries;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.ShardLoss;
+import dev.kvorum.kvnode.meta.ShardPhase;
+import dev.kvorum.kvnode.meta.Survivor;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * From which survivors the lost shards of a keyspace go on, or would.
+ *
+ * @param parts tile the lost shards, in the order of their hashes
+ * @param refused the survivors that can't be used, and the suspects that needn't be
+ * @param isFinal whether all shards are fenced and no survivor changes any more. Until then the
+ *     plan is a forecast
+ */
+public record RecoveryPlan(List<Part> parts, List<Candidate> refused, boolean isFinal) {
+
+  /** A survivor with what its node says of it. */
+  public record Candidate(Survivor survivor, SurvivorReport report) {
+    /** A replica that has applied nothing since its start is taken to have its shard's range. */
+    public HashRange range() {
+      return report.range().orElse(survivor.range());
+    }
+
+    public boolean isUsable() {
+      return switch (report.condition()) {
+        case CHANGING -> report.end().position().index() > 0;
+        case COMPLETE -> true;
+        case STUCK, DAMAGED, INCOMPLETE, ABSENT, SILENT -> false;
+      };
+    }
+  }
+
+  /**
+   * Some hashes of a lost shard.
+   *
+   * @param source empty if they go on without keys
+   * @param fill how far the successor is
+   */
+  public record Part(
+      ShardLoss.Lost lost, HashRange range, Optional<Candidate> source, FillReport fill) {
+
+    /** The share of its survivor's bytes that is in its range, about. */
+    public long bytes() {
+      return source
+          .map(from -> (long) ((double) from.report().bytes() * range.size() / from.range().size()))
+          .orElse(0L);
+    }
+  }
+
+  /**
+   * @param fills the reports of successors, by the id of the shard that they replace
+   */
+  static RecoveryPlan of(
+      ClusterState state, ShardLoss loss, List<Candidate> candidates, Map<Long, FillReport> fills) {
+    List<SurvivorChoice.Piece> pieces = SurvivorChoice.of(candidates);
+    List<Part> parts = new ArrayList<>();
+    for (ShardLoss.Lost lost : loss.shards()) {
+      ShardDescriptor shard = lost.shard();
+      Optional<Recoveries.Source> chosen = state.recoveries().sourceOf(shard);
+      if (lost.isStalled() || chosen.isEmpty() && lost.phase() != ShardPhase.REPLACING) {
+        parts.addAll(partsOf(lost, pieces));
+      } else {
+        Optional<Candidate> source =
+            candidates.stream()
+                .filter(each -> chosen.isPresent())
+                .filter(each -> each.survivor().replica() == chosen.orElseThrow().replica())
+                .findFirst();
+        parts.add(
+            new Part(lost, shard.range(), source, fills.getOrDefault(shard.id(), FillReport.NONE)));
+      }
+    }
+    List<Candidate> taken = parts.stream().flatMap(part -> part.source().stream()).toList();
+    return new RecoveryPlan(
+        parts,
+        candidates.stream().filter(each -> !taken.contains(each) && isRefused(each)).toList(),
+        loss.shards().stream().allMatch(lost -> lost.shard().phase().isFenced())
+            && candidates.stream().noneMatch(each -> mayChange(state, each)));
+  }
+
+  private static List<Part> partsOf(ShardLoss.Lost lost, List<SurvivorChoice.Piece> pieces) {
+    var coverage = new HashRangeCoverage();
+    List<Part> parts = new ArrayList<>();
+    BiConsumer<HashRange, Optional<Candidate>> add =
+        (range, source) ->
+            range
+                .intersect(lost.shard().range())
+                .ifPresent(own -> parts.add(new Part(lost, own, source, FillReport.NONE)));
+    for (SurvivorChoice.Piece piece : pieces) {
+      coverage
+          .claim(piece.range())
+          .forEach(range -> add.accept(range, Optional.of(piece.candidate())));
+    }
+    coverage.gaps().forEach(gap -> add.accept(gap, Optional.empty()));
+    parts.sort(Comparator.comparingLong(part -> part.range().from()));
+    return parts;
+  }
+
+  private static boolean isRefused(Candidate candidate) {
+    return switch (candidate.report().condition()) {
+      case CHANGING, COMPLETE -> candidate.survivor().suspect();
+      case ABSENT -> false;
+      case STUCK, DAMAGED, INCOMPLETE, SILENT -> true;
+    };
+  }
+
+  private static boolean mayChange(ClusterState state, Candidate candidate) {
+    SurvivorReport.Condition condition = candidate.report().condition();
+    return condition == SurvivorReport.Condition.CHANGING
+        || condition == SurvivorReport.Condition.SILENT
+            && !state.isDead(candidate.survivor().node());
+  }
+
+  /** The command that records a final plan. */
+  public ChooseSurvivors command(Keyspace keyspace) {
+    return new ChooseSurvivors(
+        keyspace.id(),
+        parts.stream()
+            .filter(part -> part.lost().shard().phase() == ShardPhase.LOST)
+            .flatMap(part -> part.source().map(from -> choice(part.range(), from)).stream())
+            .toList());
+  }
+
+  private static ChooseSurvivors.Choice choice(HashRange range, Candidate from) {
+    return new ChooseSurvivors.Choice(
+        range, from.survivor().replica(), from.report().end().position().index());
+  }
+}

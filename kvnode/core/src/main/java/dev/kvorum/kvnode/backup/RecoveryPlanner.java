@@ -1,0 +1,65 @@
+package dev.kvorum.kvnode.backup;
+
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.LossCommand;
+import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.ShardLoss;
+import dev.kvorum.kvnode.meta.Survivor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Asks the nodes for their survivors and successors, and makes a {@link RecoveryPlan}. */
+record RecoveryPlanner(CutRequestSender calls) {
+
+  private static final long REPORT_NANOS = Duration.ofSeconds(3).toNanos();
+
+  RecoveryPlan plan(ClusterState state, ShardLoss loss) {
+    List<Long> silent = loss.silentNodes().stream().map(NodeInfo::id).toList();
+    List<Survivor> survivors = new ArrayList<>(state.recoveries().survivorsOf(loss.keyspace()));
+    survivors.addAll(Survivor.ofFencing(state, loss.keyspace(), loss.ids(), silent));
+    List<CutReply> replies =
+        calls.send(
+            survivors.stream()
+                .map(each -> new RecoveryRequest.Describe(each.replica()).to(each.node()))
+                .toList(),
+            REPORT_NANOS);
+    List<RecoveryPlan.Candidate> candidates = new ArrayList<>();
+    for (int i = 0; i < survivors.size(); i++) {
+      SurvivorReport report =
+          replies.get(i) instanceof CutReply.Page(byte[] encoded)
+              ? SurvivorReport.decode(encoded)
+              : SurvivorReport.of(SurvivorReport.Condition.SILENT);
+      candidates.add(new RecoveryPlan.Candidate(survivors.get(i), report));
+    }
+    return RecoveryPlan.of(state, loss, candidates, fills(state, loss));
+  }
+
+  private Map<Long, FillReport> fills(ClusterState state, ShardLoss loss) {
+    Map<Long, FillReport> reports = new HashMap<>();
+    List<Long> replaced = new ArrayList<>();
+    List<CutRequestSender.Call> asked = new ArrayList<>();
+    for (ShardLoss.Lost lost : loss.shards()) {
+      ShardDescriptor shard = lost.shard();
+      if (LossCommand.Found.isDue(state, shard)) {
+        reports.put(shard.id(), new FillReport(0, "its successor needs enough nodes with room"));
+      }
+      for (ShardDescriptor successor : state.withSameRange(shard).stream().toList()) {
+        for (long node : successor.nodes()) {
+          replaced.add(shard.id());
+          asked.add(new RecoveryRequest.GetProgress(successor.id()).to(node));
+        }
+      }
+    }
+    List<CutReply> replies = calls.send(asked, REPORT_NANOS);
+    for (int i = 0; i < replies.size(); i++) {
+      if (replies.get(i) instanceof CutReply.Page(byte[] encoded)) {
+        reports.merge(replaced.get(i), FillReport.decode(encoded), FillReport::and);
+      }
+    }
+    return reports;
+  }
+}

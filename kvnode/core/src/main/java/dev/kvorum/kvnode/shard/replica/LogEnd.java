@@ -1,0 +1,44 @@
+package dev.kvorum.kvnode.shard.replica;
+
+import dev.kvorum.kvnode.log.Wal;
+import dev.kvorum.kvnode.raft.Entry;
+import dev.kvorum.kvnode.raft.EntryKind;
+import dev.kvorum.kvnode.raft.LogPosition;
+import dev.kvorum.kvnode.raft.RaftCore;
+import dev.kvorum.kvnode.raft.RaftStatus;
+import dev.kvorum.kvnode.shard.machine.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.StateMachine;
+import dev.kvorum.kvnode.shard.machine.TimeState;
+
+/**
+ * How far the log of a shard's replica goes, with the entries that are not known to be committed.
+ *
+ * @param lastWriteMillis the date of its last write, or a later one if the log no longer has that
+ *     entry; 0 if the shard was never written
+ */
+public record LogEnd(LogPosition position, long lastWriteMillis) {
+
+  /** An idle shard logs only small entries, for expired keys and for the date. */
+  private static final int ENTRIES_SEARCHED_MAX = 256;
+
+  /** On the replica's thread. */
+  static LogEnd of(long replica, RaftCore core, Wal wal, StateMachine machine) {
+    RaftStatus status = core.status();
+    long stampMillis = machine.stampMillis();
+    long first = Math.max(status.base(), status.persisted() - ENTRIES_SEARCHED_MAX) + 1;
+    for (long index = status.persisted(); index >= first; index--) {
+      Entry entry = wal.read(replica, index, 1).getFirst();
+      if (entry.kind() == EntryKind.COMMAND && CommandCodec.isProposal(entry.data())) {
+        stampMillis = Math.abs(CommandCodec.stampOf(entry.data()));
+        break;
+      }
+    }
+    long aheadMillis =
+        machine
+            .keyValues()
+            .flatMap(keys -> keys.time().date())
+            .map(TimeState.LoggedDate::aheadMillis)
+            .orElse(0L);
+    return new LogEnd(core.lastPosition(), stampMillis == 0 ? 0 : stampMillis + aheadMillis);
+  }
+}

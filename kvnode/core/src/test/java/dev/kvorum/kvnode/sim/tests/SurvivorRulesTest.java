@@ -1,0 +1,313 @@
+package dev.kvorum.kvnode.sim.tests;
+
+import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.NodeHealth;
+import dev.kvorum.kvnode.meta.Recoveries;
+import dev.kvorum.kvnode.meta.ShardLoss;
+import dev.kvorum.kvnode.meta.ShardPhase;
+import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.ScriptedLog;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.command.RequestId;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.WriteResult;
+import dev.kvorum.kvnode.shard.replica.PendingWrite;
+import dev.kvorum.kvnode.shard.replica.ReplicaContext;
+import dev.kvorum.kvnode.sim.Scenario;
+import dev.kvorum.kvnode.sim.checkers.ConvergenceChecker;
+import dev.kvorum.kvnode.sim.clients.SimClient;
+import dev.kvorum.kvnode.sim.world.SimNode;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Five nodes, of which two lose their disks, and with them the first shard. If there are two
+ * shards, only the node of the survivor has a replica of both.
+ */
+class SurvivorRulesTest {
+
+  private static final String NAME = ClusterState.DEFAULT_KEYSPACE;
+  private static final int KEYS = 24;
+  private static final long HOUR_MILLIS = 3_600_000;
+
+  @ParameterizedTest
+  @EnumSource(EngineKind.class)
+  void ruleD7_theSuccessorHasTheKeysDeadlinesAndRecordsOfTheSurvivor(EngineKind engine) {
+    try (var cluster = cluster(2, engine)) {
+      List<Command.Write> once =
+          List.of(
+              add("txn-named", new IdempotencyKey(SimClient.bytes("once"))),
+              add("txn-written", ScriptedLog.writer(1, 1)));
+      once.forEach(cluster::write);
+      cluster.write(expiring("long", HOUR_MILLIS));
+      cluster.write(expiring("short", 4_000));
+      long writtenNanos = cluster.now();
+      cluster.untilConverged();
+      cluster.isolate(survivor(cluster));
+      cluster.pass(2_000);
+      var lostWrite = (Outcome.Replaced) cluster.write(Commands.put(keyIn(0, "first"), "lost"));
+      RecoveryCommand.loseDisks(cluster, lost(cluster), survivor(cluster));
+      cluster.pass(20_000);
+      recover(cluster);
+
+      assertHasFirstKeys(cluster);
+      assertTrue(
+          found(cluster, keyIn(0, "first")).version() > lostWrite.version(), "no ETag falls");
+      long leftMillis = HOUR_MILLIS - (cluster.now() - writtenNanos) / MILLI;
+      assertEquals(leftMillis, found(cluster, keyIn(0, "long")).ttlMillis().orElseThrow(), 11_000);
+      assertInstanceOf(Outcome.Missing.class, read(cluster, keyIn(0, "short")));
+      for (Command.Write add : once) {
+        assertEquals(1, ((Outcome.Added) cluster.write(add)).value(), "a repeat adds nothing");
+      }
+      assertEquals(Recoveries.NONE, cluster.map().recoveries());
+    }
+  }
+
+  @Test
+  void ruleD7_theSurvivorAppliesWhatItsLogHasAndTellsNoClient() {
+    try (var cluster = cluster(2, EngineKind.MEMORY)) {
+      SimNode survivor = survivor(cluster);
+      cluster.transferLeadership(survivor);
+      lost(cluster).forEach(other -> cluster.cut(survivor, other));
+      List<WriteResult> ends = new ArrayList<>();
+      long deadline = survivor.clock().nanos() + 600_000 * MILLI;
+      Command.Put unacknowledged = Commands.put(keyIn(0, "last"), "in one log");
+      assertTrue(
+          cluster.replica(survivor).offer(PendingWrite.of(unacknowledged, deadline, ends::add)));
+      cluster.pass(50);
+      RecoveryCommand.loseDisks(cluster, lost(cluster), survivor);
+      recover(cluster);
+      assertEquals("in one log", text(found(cluster, keyIn(0, "last"))));
+      assertEquals(List.of(new WriteResult.Ended(new Outcome.Unknown())), ends);
+    }
+  }
+
+  /**
+   * The coordinator dies with the majority, at each step of the transaction. One node is away
+   * before, so the survivor has all that its shard has committed.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void ruleD7_aTransactionIsAppliedWholeOrSaved(int home) {
+    Set<String> outcomes = new TreeSet<>();
+    for (int steps = 0; !outcomes.contains("acknowledged"); steps += 4) {
+      try (var cluster = cluster(2, EngineKind.MEMORY)) {
+        List<SimNode> lost = lost(cluster);
+        cluster.kill(lost.getLast());
+        cluster.pass(2_000);
+        List<String> keys = List.of(keyIn(home, "txn-pair"), keyIn(1 - home, "txn-pair"));
+        var both =
+            new Transaction(
+                keys.stream().<Transaction.Op>map(key -> Commands.put(key, "v")).toList(),
+                Optional.empty());
+        List<Outcome.OfWrite> answer =
+            cluster.begin(lost.getFirst(), (store, deadline) -> store.write(NAME, both, deadline));
+        for (int i = 0; i < steps && answer.isEmpty(); i++) {
+          cluster.step();
+        }
+        boolean isAcknowledged = answer.stream().anyMatch(Outcome.Committed.class::isInstance);
+        RecoveryCommand.loseDisks(cluster, lost);
+        RecoveryCommand command = recover(cluster);
+        var convergence = new ConvergenceChecker(cluster.context(), cluster.nodes());
+        cluster.until("all locks have ended", () -> convergence.locked().isEmpty());
+        long applied =
+            keys.stream().filter(key -> read(cluster, key) instanceof Outcome.Found).count();
+        assertTrue(applied == 2 || applied == 0 && !isAcknowledged, "after " + steps + " steps");
+        assertTrue(applied == 0 || command.saved().isEmpty(), "what is applied isn't saved");
+        outcomes.add(
+            isAcknowledged ? "acknowledged" : command.saved().isEmpty() ? "other" : "saved");
+      }
+    }
+    assertTrue(outcomes.contains("saved"), outcomes::toString);
+  }
+
+  /**
+   * The survivor stops hearing its leader at each moment of a resharding, and the others go on for
+   * a while. So its log ends before, within or after the split or merge that the map shows.
+   */
+  @ParameterizedTest
+  @CsvSource({"1, 2, 0", "1, 2, 400", "2, 1, 0", "2, 1, 400"})
+  @Tag("slow")
+  void ruleD7_aSurvivorFromAnyStepOfAReshardingGivesAllKeys(int before, int after, int lagMillis) {
+    boolean isOver = false;
+    for (int millis = 0; !isOver; millis += 25) {
+      try (var cluster = cluster(before, EngineKind.ROCKSDB)) {
+        cluster.nodes().forEach(node -> node.disk().faults().pretendSize(MILLI / 8));
+        cluster.reshard(after);
+        cluster.pass(millis);
+        isOver = cluster.shards().size() == after && cluster.map().reshardOf(NAME).isEmpty();
+        loseTwoVoters(cluster, lagMillis);
+        recover(cluster);
+        assertHasFirstKeys(cluster);
+      }
+    }
+  }
+
+  @Test
+  void ruleD7_theSurvivorOutlastsRestartsAndGoesAfterTheRecovery() {
+    try (var cluster = cluster(2, EngineKind.ROCKSDB)) {
+      SimNode survivor = survivor(cluster);
+      long replica = cluster.replica(survivor).id();
+      RecoveryCommand.loseDisks(cluster, lost(cluster));
+      cluster.propose(lossOf(cluster).fence(0));
+      cluster.pass(30_000);
+      cluster.losePower(survivor);
+      cluster.boot(survivor);
+      cluster.pass(5_000);
+      assertEquals(replica, cluster.map().recoveries().survivors().getFirst().replica());
+      recover(cluster);
+      assertHasFirstKeys(cluster);
+      cluster.until("its files are deleted", () -> survivor.hasDeleted(replica));
+    }
+  }
+
+  @Test
+  void aFillWhoseSurvivorDiesNeedsAnotherDecision() {
+    try (var cluster = cluster(2, EngineKind.MEMORY)) {
+      SimNode survivor = survivor(cluster);
+      RecoveryCommand.loseDisks(cluster, lost(cluster));
+      cluster.pass(20_000); // the other shards get their third replicas back
+      var command = new RecoveryCommand(cluster);
+      cluster.until(
+          "a successor is asked for",
+          () -> cluster.shards().getFirst().phase() == ShardPhase.REPLACING);
+      cluster.kill(survivor);
+      cluster.until("it is dead", () -> cluster.map().isDead(survivor.id()));
+      ShardLoss loss = lossOf(cluster);
+      assertEquals(ShardPhase.LOST, loss.shards().getFirst().phase());
+      assertTrue(loss.refusalToFence(cluster.map(), loss.ids(), List.of()).isPresent());
+      cluster.boot(survivor);
+      cluster.until("it goes on by itself", command::isDone);
+      assertHasFirstKeys(cluster);
+    }
+  }
+
+  private static SimNode survivor(DirectedCluster cluster) {
+    return nodesOfFirstShard(cluster, true).getFirst();
+  }
+
+  private static List<SimNode> lost(DirectedCluster cluster) {
+    List<SimNode> lost = nodesOfFirstShard(cluster, false);
+    assertEquals(2, lost.size(), "the replicas are spread");
+    return lost;
+  }
+
+  private static List<SimNode> nodesOfFirstShard(DirectedCluster cluster, boolean hasSecond) {
+    return cluster.nodes().stream()
+        .filter(node -> cluster.isPlaced(cluster.shard(), node))
+        .filter(node -> cluster.isPlaced(cluster.shards().getLast().id(), node) == hasSecond)
+        .toList();
+  }
+
+  private static void loseTwoVoters(DirectedCluster cluster, int lagMillis) {
+    List<SimNode> voters =
+        cluster.nodes().stream()
+            .filter(node -> cluster.shards().getFirst().votingNodes().contains(node.id()))
+            .sorted(
+                Comparator.comparing(
+                    node -> cluster.leading(cluster.shard()).equals(Optional.of(node))))
+            .toList();
+    cluster.isolate(voters.getFirst());
+    cluster.pass(lagMillis);
+    RecoveryCommand.loseDisks(cluster, voters.reversed().subList(0, 2), voters.getFirst());
+  }
+
+  private static DirectedCluster cluster(int shards, EngineKind engine) {
+    var limits =
+        new ReplicaContext.Limits(1024, 4 << 20, 64 << 20, 4096, 1024, 96 << 10, 64 << 20, 128);
+    var cluster =
+        DirectedCluster.of(new Scenario.Shape(5, shards, 3, engine), limits, DirectedCluster.WAL);
+    cluster.raiseLevel();
+    cluster.pass(6_000);
+    for (int i = 0; i < KEYS; i++) {
+      cluster.write(Commands.put("first" + i, "old"));
+    }
+    cluster.untilConverged();
+    return cluster;
+  }
+
+  private static RecoveryCommand recover(DirectedCluster cluster) {
+    var command = new RecoveryCommand(cluster);
+    cluster.until("the keyspace has recovered", command::isDone);
+    return command;
+  }
+
+  private static ShardLoss lossOf(DirectedCluster cluster) {
+    return new ShardLoss.Evidence(cluster.map(), _ -> true, _ -> NodeHealth.SOUND, _ -> false)
+        .all()
+        .getFirst();
+  }
+
+  private static void assertHasFirstKeys(DirectedCluster cluster) {
+    for (int i = 0; i < KEYS; i++) {
+      assertEquals("old", text(found(cluster, "first" + i)));
+    }
+  }
+
+  private static Outcome.Found found(DirectedCluster cluster, String key) {
+    return assertInstanceOf(Outcome.Found.class, read(cluster, key), key);
+  }
+
+  private static Outcome read(DirectedCluster cluster, String key) {
+    return cluster.ask(
+        cluster.node(4),
+        (store, deadline) ->
+            store.read(NAME, SimClient.bytes(key), Consistency.LINEARIZABLE, deadline));
+  }
+
+  private static String text(Outcome.Found found) {
+    return new String(found.value(), StandardCharsets.UTF_8);
+  }
+
+  private static Command.Write add(String name, RequestId id) {
+    return new Command.Add(
+        SimClient.bytes(keyIn(0, name)),
+        1,
+        0,
+        9,
+        OptionalLong.empty(),
+        false,
+        Condition.ALWAYS,
+        Optional.of(id));
+  }
+
+  private static Command.Write expiring(String name, long ttlMillis) {
+    return new Command.Put(
+        SimClient.bytes(keyIn(0, name)),
+        new byte[1],
+        OptionalLong.of(ttlMillis),
+        Condition.ALWAYS,
+        Optional.empty());
+  }
+
+  private static String keyIn(int shard, String prefix) {
+    return IntStream.range(0, KEYS)
+        .mapToObj(i -> prefix + i)
+        .filter(key -> HashRange.even(2).get(shard).contains(Commands.delete(key).hash()))
+        .findFirst()
+        .orElseThrow();
+  }
+}

@@ -44,6 +44,7 @@ final class EmbeddedCluster implements AutoCloseable {
     this.folder = folder;
     nodes = new NodeServer[size];
     firstPort = FreePorts.first(3 * size);
+    replicasByKeyspace.put("default", Math.min(size, 3));
   }
 
   Path data(int node) {

@@ -203,7 +203,7 @@ class LostShardProcessTest {
     }
     cluster.start(2);
     awaitLoss("one", "copies");
-    assertHas("kv backup salvage", kv(3, "keyspaces recover one --lost --yes"));
+    assertHas("salvage its disk", kv(3, "keyspaces recover one --lost --yes"));
     cluster.stop(2);
     cluster.await(Duration.ZERO, () -> unless("Bring node2 back", warnings()));
     salvageAndRestore(cluster.data(2), "--replace --lost --give-up node2");

@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.cli.admin;
 
+import dev.kvorum.client.admin.LossInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import java.util.Optional;
@@ -14,19 +16,26 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "recover",
     description =
-        "Show the lost shards of a keyspace; with --lost, go on with empty ones in their place.",
+        "Show the lost shards of a keyspace; go on from their surviving replicas, or with empty shards.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  kv keyspaces recover cache            show what is lost, and the ways out",
+      "  kv keyspaces recover orders --from-survivors --give-up node3 --give-up node4",
       "  kv keyspaces recover cache --lost --give-up node2",
       "",
-      "Transactions that a lost shard was to decide are aborted, and their writes saved to a file."
+      "Transactions whose decision is lost are aborted, and their writes saved to a file."
     })
 final class KeyspacesRecover implements Callable<Integer> {
   private final CommandEnvironment commandEnvironment;
 
   @Parameters(paramLabel = "NAME", description = "Name or id of the keyspace.")
   private String name;
+
+  @Option(
+      names = "--from-survivors",
+      description =
+          "Go on from the newest surviving replica of each lost shard. Later writes are lost. With --lost, hashes without a survivor go on empty.")
+  private boolean usesSurvivors;
 
   @Mixin private LossOptions options;
 
@@ -48,15 +57,30 @@ final class KeyspacesRecover implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    boolean isLost = options.isLost();
-    var lost = new LostShards(target, name, options, commandEnvironment);
-    var text = new LossText(lost.info());
-    boolean hasLosses = !lost.info().shards().isEmpty();
-    Optional<String> obstacle = obstacle(isLost, text).filter(_ -> hasLosses);
-    if (obstacle.isPresent()) {
-      commandEnvironment.err().print(text.losses());
-      throw LostShards.refusal(obstacle.get(), text.waysOut());
+    if (usesSurvivors && onlyFences) {
+      throw CommandFailedException.usage("--fence-only can't go with --from-survivors", "");
     }
+    boolean hasConsent = usesSurvivors || options.isLost();
+    AdminClient client = target.newestClient(commandEnvironment);
+    var lost = new LostShards(client, name, options, commandEnvironment);
+    boolean hasLosses = !lost.info().shards().isEmpty();
+    Optional<String> obstacle = obstacle(hasConsent, lost.info()).filter(_ -> hasLosses);
+    if (obstacle.isPresent()) {
+      LossText text = lost.text();
+      commandEnvironment.err().print(text.prospects());
+      throw LostShards.refusal(
+          obstacle.get(),
+          lost.info().needsDecision() ? text.waysOut() : "The recovery goes on by itself.");
+    }
+    if (usesSurvivors && hasLosses) {
+      new SurvivorRecovery(client, lost, options, isConfirmed, commandEnvironment).run();
+    } else {
+      goOnEmpty(lost, hasLosses);
+    }
+    return ExitCode.OK.number();
+  }
+
+  private void goOnEmpty(LostShards lost, boolean hasLosses) {
     if (options.step() != LossOptions.Step.FINISH) {
       lost.announce();
       if (!isConfirmed) {
@@ -69,19 +93,19 @@ final class KeyspacesRecover implements Callable<Integer> {
       commandEnvironment
           .err()
           .printf(
-              "keyspace %s goes on without the keys of %s%n", lost.info().name(), text.shards());
+              "keyspace %s goes on without the keys of %s%n",
+              lost.info().name(), new LossText(lost.info()).shards());
     }
-    return ExitCode.OK.number();
   }
 
-  private Optional<String> obstacle(boolean isLost, LossText text) {
-    if (!isLost) {
-      return Optional.of("only --lost gives shards up");
+  private Optional<String> obstacle(boolean hasConsent, LossInfo loss) {
+    if (!hasConsent) {
+      return Optional.of("only --from-survivors or --lost gives shards up");
     }
-    if (text.loss().closed()) {
+    if (loss.closed()) {
       return Optional.of("the keyspace is closed");
     }
-    return text.hasCopies() && !onlyFences
+    return new LossText(loss).hasCopies() && !onlyFences && !usesSurvivors
         ? Optional.of("only a shard without any replica goes on empty")
         : Optional.empty();
   }

@@ -27,14 +27,14 @@ public final class LossOptions {
       names = "--give-up",
       paramLabel = "NODE",
       description =
-          "With --lost: a dead node that must never come back with its disk. May be repeated.")
+          "A dead node with lost replicas that must never come back with its disk. May be repeated.")
   private List<String> nodes = new ArrayList<>();
 
   @Option(
       names = "--save-to",
       paramLabel = "FILE",
       description =
-          "With --lost: a new file for the writes of undecided transactions, or - for standard output. Default: undecided-NAME-TIME.ndjson.")
+          "When shards are given up: a new file for the writes of undecided transactions, or - for standard output. Default: undecided-NAME-TIME.ndjson.")
   private Optional<String> file = Optional.empty();
 
   @Option(names = "--step", hidden = true)
@@ -45,6 +45,11 @@ public final class LossOptions {
     if (!isLost && (!nodes.isEmpty() || file.isPresent())) {
       throw CommandFailedException.usage("--give-up and --save-to need --lost", "");
     }
+    return isLost;
+  }
+
+  /** For a command that has another option to which the others may belong. */
+  boolean hasLost() {
     return isLost;
   }
 

@@ -1,20 +1,53 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import dev.kvorum.client.admin.LossInfo;
+import dev.kvorum.client.admin.SurvivorInfo;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.text.ShellWord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Describes lost shards for people. Pure. */
-record LossText(LossInfo loss) {
+/**
+ * Describes lost shards for people. Pure.
+ *
+ * @param survivors empty if the cluster can't go on from any
+ */
+record LossText(LossInfo loss, Optional<SurvivorInfo> survivors) {
+
+  LossText(LossInfo loss) {
+    this(loss, Optional.empty());
+  }
+
   String shards() {
     return (loss.shards().size() == 1 ? "shard " : "shards ") + String.join(", ", loss.shardIds());
   }
 
+  /** For a command that gives the shards up. */
   String losses() {
+    return with(
+        loss.shards().stream()
+            .map(shard -> line(shard.id(), shard.hashFrom(), shard.hashTo(), remains(shard)))
+            .toList());
+  }
+
+  /** Says which survivors would be taken, if there are any. */
+  String prospects() {
+    return plan().map(plan -> with(plan.lines())).orElseGet(this::losses);
+  }
+
+  private Optional<SurvivorText> plan() {
+    return survivors.map(SurvivorText::new).filter(SurvivorText::namesAnyReplica);
+  }
+
+  static String line(String shard, long hashFrom, long hashTo, String text) {
+    return "  shard %s, hashes %08x-%08x: %s".formatted(shard, hashFrom, hashTo - 1, text);
+  }
+
+  private String with(List<String> shardLines) {
     if (loss.shards().isEmpty()) {
       return "keyspace %s has lost no shard%n".formatted(loss.name());
     }
@@ -25,13 +58,7 @@ record LossText(LossInfo loss) {
         "keyspace %s has lost %s, with about %d %% of its keys"
             .formatted(
                 loss.name(), shards(), Math.max(1, Math.round(100.0 * hashes / HashRange.END))));
-    loss.shards()
-        .forEach(
-            shard ->
-                lines.add(
-                    "  shard %s, hashes %08x-%08x: %s"
-                        .formatted(
-                            shard.id(), shard.hashFrom(), shard.hashTo() - 1, remains(shard))));
+    lines.addAll(shardLines);
     loss.nodes().forEach(node -> lines.add("  " + node.name() + " " + fate(node)));
     if (!loss.otherKeyspaces().isEmpty()) {
       lines.add(
@@ -50,10 +77,14 @@ record LossText(LossInfo loss) {
         : "is replaced or given up, and --lost keeps its old disk out";
   }
 
-  private static String remains(LossInfo.Shard shard) {
-    if (!shard.copies().isEmpty()) {
-      return "%s still has a copy, which --lost deletes"
-          .formatted(String.join(", ", shard.copies()));
+  private String remains(LossInfo.Shard shard) {
+    List<String> copies =
+        Stream.concat(
+                shard.copies().stream(), plan().stream().flatMap(plan -> plan.nodesOf(shard.id())))
+            .distinct()
+            .toList();
+    if (!copies.isEmpty()) {
+      return "%s still has a copy, which --lost deletes".formatted(String.join(", ", copies));
     }
     if (!shard.damaged().isEmpty()) {
       return "%s has damaged files, which --lost deletes"
@@ -83,10 +114,7 @@ record LossText(LossInfo loss) {
           "It is being dropped or replaced. To keep it, first run: kv keyspaces undrop "
               + loss.id());
     }
-    lines.add(
-        hasCopies()
-            ? "To keep the keys of a copy, stop its node, make a backup with 'kv backup salvage', and start it again."
-            : "To go on with empty shards: kv keyspaces recover " + name + lost);
+    lines.add(wayToGoOn(name));
     lines.add(
         "To replace all keys by a backup: kv backup restore ID --in PLACE --keyspace "
             + name
@@ -97,5 +125,34 @@ record LossText(LossInfo loss) {
     }
     lines.add("See docs/operate/lost-shards.md.");
     return String.join("\n", lines);
+  }
+
+  private String wayToGoOn(String name) {
+    String recover = "kv keyspaces recover " + name;
+    if (plan().filter(SurvivorText::hasSources).isPresent()) {
+      return "To go on from the surviving replicas, while all other shards serve: %s --from-survivors%s%s"
+          .formatted(recover, plan().orElseThrow().hasGaps() ? " --lost" : "", giveUpOptions());
+    }
+    if (!hasCopies() && loss.shards().stream().allMatch(shard -> shard.damaged().isEmpty())) {
+      return "To go on with empty shards: " + recover + " --lost" + giveUpOptions();
+    }
+    if (!hasCopies()) {
+      return """
+          The nodes try damaged files again by themselves. If the damage stays, first copy their data directories or volumes.
+          Then, to go on with empty shards: %s --lost%s\
+          """
+          .formatted(recover, giveUpOptions());
+    }
+    if (survivors.filter(SurvivorInfo::leaderless).isPresent()) {
+      return """
+          To keep the keys of the surviving replicas, stop the keyspace's writers, and run:
+            kv export --keyspace %1$s --r one --output saved.ndjson
+            %2$s --lost --fence-only%3$s
+            %2$s --lost
+            kv import --keyspace %1$s saved.ndjson\
+          """
+          .formatted(name, recover, giveUpOptions());
+    }
+    return "To keep the keys of a copy, first salvage its disk, as the page below says.";
   }
 }

@@ -1,9 +1,12 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import dev.kvorum.client.admin.AdminBodies;
+import dev.kvorum.client.admin.AdminRequest;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.client.admin.LossInfo;
+import dev.kvorum.client.admin.UndecidedWrites;
+import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -16,7 +19,7 @@ public final class LostShards {
   private final AdminClient client;
   private final LossOptions options;
   private final CommandEnvironment commandEnvironment;
-  private final LossInfo loss;
+  private LossInfo loss;
   private Optional<List<String>> givenUpIds = Optional.empty();
 
   public LostShards(
@@ -42,9 +45,26 @@ public final class LostShards {
     return loss;
   }
 
+  /** Also names the survivors, unless the cluster is too old to know of any. */
+  LossText text() {
+    try {
+      return loss.shards().isEmpty()
+          ? new LossText(loss)
+          : new LossText(
+              loss, Optional.of(client.trySend(AdminRoutes.SURVIVORS.of(loss.id())).value()));
+    } catch (CallFailedException _) {
+      return new LossText(loss);
+    }
+  }
+
   /** Says what will be lost, and throws while a copy may come back. It changes nothing. */
   public void announce() {
-    commandEnvironment.err().print(new LossText(loss).losses());
+    commandEnvironment.err().print(text().losses());
+    checkMayFence();
+  }
+
+  /** Throws while a copy may come back, or if the undecided writes could not be saved. */
+  void checkMayFence() {
     List<String> givenUp = givenUp();
     for (LossInfo.Node node : loss.nodes()) {
       if (!node.dead()) {
@@ -65,17 +85,25 @@ public final class LostShards {
 
   /** Throws unless the user types the keyspace's name. */
   void confirm() {
-    if (loss.needsDecision()
-        && !loss.name()
-            .equals(
-                commandEnvironment.ask(
-                    "This can't be undone. Type %s to go on: ".formatted(loss.name())))) {
+    if (loss.needsDecision() && !isNameTyped()) {
       throw refusal("the name was not typed", "--yes goes on without this question.");
     }
   }
 
+  boolean isNameTyped() {
+    String question = "This can't be undone. Type %s to go on: ".formatted(loss.name());
+    return loss.name().equals(commandEnvironment.ask(question));
+  }
+
   /** Fences the shards, and saves the writes that they were to decide. Their locks stay. */
   public void fence() {
+    if (fenceWithoutSaving()) {
+      saveUndecided(List.of());
+    }
+  }
+
+  /** Returns false if somebody has asked for the successors already. */
+  boolean fenceWithoutSaving() {
     LossInfo now = client.send(AdminRoutes.LOST_SHARDS.of(loss.id())).value();
     if (now.needsDecision()) {
       if (!now.shards().equals(loss.shards())) {
@@ -85,15 +113,44 @@ public final class LostShards {
           AdminRoutes.FENCE_LOST_SHARDS.with(
               new AdminBodies.LostShards(loss.shardIds(), givenUp()), loss.id()));
       commandEnvironment.err().println("fenced " + new LossText(loss).shards());
-      file().save(client);
     }
+    return now.needsDecision();
+  }
+
+  /** Reads the lost shards again, after a step of this command has changed them. */
+  void refresh() {
+    loss = client.send(AdminRoutes.LOST_SHARDS.of(loss.id())).value();
+  }
+
+  /**
+   * @param sources the ids of the chosen survivors
+   */
+  void saveUndecided(List<String> sources) {
+    AdminRequest<UndecidedWrites> first =
+        AdminRoutes.UNDECIDED_WRITES
+            .of(loss.id())
+            .withParameter("shards", String.join(",", loss.shardIds()));
+    file().save(client, withSources(first, sources));
+  }
+
+  /**
+   * @param sources as for {@link #saveUndecided}
+   */
+  void askForSuccessors(List<String> sources) {
+    var body = new AdminBodies.LostShards(loss.shardIds(), List.of());
+    client.send(withSources(AdminRoutes.REPLACE_LOST_SHARDS.with(body, loss.id()), sources));
+  }
+
+  /** Nodes before 0.6.0 refuse the parameter. */
+  private static <A> AdminRequest<A> withSources(AdminRequest<A> request, List<String> sources) {
+    return sources.isEmpty()
+        ? request
+        : request.withParameter("sources", String.join(",", sources));
   }
 
   /** Returns when empty shards serve in their place. */
   void replace() {
-    client.send(
-        AdminRoutes.REPLACE_LOST_SHARDS.with(
-            new AdminBodies.LostShards(loss.shardIds(), List.of()), loss.id()));
+    askForSuccessors(List.of());
     String advice = "It goes on by itself. 'kv status' shows what it waits for.";
     new ProgressPoller(commandEnvironment.err(), KeyspaceSender.POLL_INTERVAL)
         .until(

@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import dev.kvorum.client.admin.AdminRequest;
-import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.LossInfo;
 import dev.kvorum.client.admin.UndecidedWrites;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
@@ -49,11 +48,15 @@ record UndecidedFile(LossInfo loss, String name, CommandEnvironment commandEnvir
     }
   }
 
-  /** Makes no file if there are no such writes. */
-  void save(AdminClient client) {
+  /**
+   * Makes no file if there are no such writes.
+   *
+   * @param first asks for the first page
+   */
+  void save(AdminClient client, AdminRequest<UndecidedWrites> first) {
     long writes;
     try {
-      writes = isOutput() ? print(client) : store(client);
+      writes = isOutput() ? print(client, first) : store(client, first);
     } catch (IOException e) {
       throw new CommandFailedException(ExitCode.FAILED, failure(e), AGAIN);
     }
@@ -66,17 +69,17 @@ record UndecidedFile(LossInfo loss, String name, CommandEnvironment commandEnvir
                     .formatted(writes, isOutput() ? "" : " to " + name));
   }
 
-  private long print(AdminClient client) throws IOException {
-    long writes = copy(client, commandEnvironment.out());
+  private long print(AdminClient client, AdminRequest<UndecidedWrites> first) throws IOException {
+    long writes = copy(client, first, commandEnvironment.out());
     if (commandEnvironment.out().checkError()) {
       throw new IOException("standard output is closed or full");
     }
     return writes;
   }
 
-  private long store(AdminClient client) throws IOException {
+  private long store(AdminClient client, AdminRequest<UndecidedWrites> first) throws IOException {
     try (NewFile file = create()) {
-      long writes = copy(client, file.out());
+      long writes = copy(client, first, file.out());
       if (writes > 0) {
         file.complete().forEach(commandEnvironment.err()::println);
       }
@@ -84,11 +87,9 @@ record UndecidedFile(LossInfo loss, String name, CommandEnvironment commandEnvir
     }
   }
 
-  private long copy(AdminClient client, OutputStream out) throws IOException {
-    AdminRequest<UndecidedWrites> first =
-        AdminRoutes.UNDECIDED_WRITES
-            .of(loss.id())
-            .withParameter("shards", String.join(",", loss.shardIds()));
+  private static long copy(
+      AdminClient client, AdminRequest<UndecidedWrites> first, OutputStream out)
+      throws IOException {
     long writes = 0;
     for (var request = Optional.of(first); request.isPresent(); ) {
       UndecidedWrites page = client.poll(request.get(), "an election", AGAIN).value();

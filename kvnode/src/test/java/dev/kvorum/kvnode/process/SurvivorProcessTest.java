@@ -76,6 +76,7 @@ class SurvivorProcessTest {
               String command =
                   "keyspaces recover default --from-survivors --yes --save-to -" + GIVE_UP;
               kv(0, command + " --step SAVE");
+              assertHas("without any replica", kv(3, "keyspaces recover default --lost --yes"));
               return kv(0, command);
             });
     Thread.startVirtualThread(recovery);

@@ -143,7 +143,12 @@ public final class AdminRoutes {
       route("GET /admin/keyspaces/{name}/lost", VIEW, Void.class, LossInfo.class, "otherKeyspaces");
   public static final AdminRoute<LostShards, ResourceId> FENCE_LOST_SHARDS =
       route(
-          "POST /admin/keyspaces/{name}/lost/fence", ALL, LostShards.class, ResourceId.class, "id");
+              "POST /admin/keyspaces/{name}/lost/fence",
+              ALL,
+              LostShards.class,
+              ResourceId.class,
+              "id")
+          .withParameters("cancel-fills");
   public static final AdminRoute<Void, SurvivorInfo> SURVIVORS =
       route("GET /admin/keyspaces/{name}/survivors", VIEW, Void.class, SurvivorInfo.class, "parts");
   public static final AdminRoute<LostShards, ResourceId> CHOOSE_SURVIVORS =

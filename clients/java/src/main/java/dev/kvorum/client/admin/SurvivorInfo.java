@@ -70,8 +70,8 @@ public record SurvivorInfo(
   }
 
   /**
-   * @param reason {@code suspect}, {@code damaged}, {@code incomplete}, {@code stuck} or {@code
-   *     silent}
+   * @param reason {@code suspect}, {@code damaged}, {@code log-damaged}, {@code incomplete}, {@code
+   *     stuck} or {@code silent}
    */
   public record Refusal(String shard, String replica, String node, String reason) {
     Refusal(JsonMembers json) {

@@ -28,7 +28,7 @@ public final class FillObstacles {
         local
             .replicaOfShard(shard)
             .flatMap(replica -> replica.machine().keyValues())
-            .map(machine -> machine.fillProgress().bytes())
+            .map(machine -> machine.fillPosition().bytes())
             .orElse(0L);
     return new FillReport(bytes, byShard.getOrDefault(shard, ""));
   }

@@ -37,7 +37,7 @@ public record RecoveryPlan(List<Part> parts, List<Candidate> refused, boolean is
       return switch (report.condition()) {
         case CHANGING -> report.end().position().index() > 0;
         case COMPLETE -> true;
-        case STUCK, DAMAGED, INCOMPLETE, ABSENT, SILENT -> false;
+        case STUCK, DAMAGED, LOG_DAMAGED, INCOMPLETE, ABSENT, SILENT -> false;
       };
     }
   }
@@ -111,7 +111,7 @@ public record RecoveryPlan(List<Part> parts, List<Candidate> refused, boolean is
     return switch (candidate.report().condition()) {
       case CHANGING, COMPLETE -> candidate.survivor().suspect();
       case ABSENT -> false;
-      case STUCK, DAMAGED, INCOMPLETE, SILENT -> true;
+      case STUCK, DAMAGED, LOG_DAMAGED, INCOMPLETE, SILENT -> true;
     };
   }
 

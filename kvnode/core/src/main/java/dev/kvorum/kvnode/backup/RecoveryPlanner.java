@@ -20,7 +20,7 @@ record RecoveryPlanner(CutRequestSender calls) {
   RecoveryPlan plan(ClusterState state, ShardLoss loss) {
     List<Long> silent = loss.silentNodes().stream().map(NodeInfo::id).toList();
     List<Survivor> survivors = new ArrayList<>(state.recoveries().survivorsOf(loss.keyspace()));
-    survivors.addAll(Survivor.ofFencing(state, loss.keyspace(), loss.ids(), silent));
+    survivors.addAll(Survivor.leftBy(state, loss.keyspace(), loss.ids(), silent));
     List<CutReply> replies =
         calls.send(
             survivors.stream()

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Recoveries.Source;
-import dev.kvorum.kvnode.shard.machine.FillProgress;
+import dev.kvorum.kvnode.shard.machine.FillPosition;
 import dev.kvorum.kvnode.shard.machine.StepCodec;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
@@ -19,7 +19,7 @@ public sealed interface RecoveryRequest {
   record Describe(long replica) implements RecoveryRequest {}
 
   /** Asks a survivor for the next {@link FillPage} of a successor. */
-  record ReadPage(Source source, HashRange range, long versionsAbove, FillProgress progress)
+  record ReadPage(Source source, HashRange range, long versionsAbove, FillPosition progress)
       implements RecoveryRequest {}
 
   /** Asks a survivor for a {@link LockPage} of its prepared writes in a range. */
@@ -41,7 +41,7 @@ public sealed interface RecoveryRequest {
   default WireBuffer write(WireBuffer out) {
     return switch (this) {
       case Describe(long replica) -> out.u8(1).u64(replica);
-      case ReadPage(Source source, HashRange range, long versionsAbove, FillProgress progress) ->
+      case ReadPage(Source source, HashRange range, long versionsAbove, FillPosition progress) ->
           write(source, out.u8(2)).hashes(range).u64(versionsAbove).bytes(progress.encode());
       case ReadLocks(Source source, HashRange range, String cursor) ->
           write(source, out.u8(3)).hashes(range).text(cursor);
@@ -62,7 +62,7 @@ public sealed interface RecoveryRequest {
               source(in),
               WireBuffer.hashes(in),
               in.getLong(),
-              FillProgress.decode(WireBuffer.bytes(in)));
+              FillPosition.decode(WireBuffer.bytes(in)));
       case 3 -> new ReadLocks(source(in), WireBuffer.hashes(in), WireBuffer.text(in));
       case 4 -> new AskSurvivor(source(in), StepCodec.attempts(in));
       case 5 -> new AskLeader(in.getLong(), StepCodec.attempts(in));

@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.backup;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Recoveries;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.FillProgress;
+import dev.kvorum.kvnode.shard.machine.FillPosition;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -44,7 +44,7 @@ public final class SuccessorFiller {
 
   /** A successor that this node leads, and that lacks pages. */
   private record Fill(
-      ShardDescriptor shard, Recoveries.Source source, long survivorNode, FillProgress progress) {}
+      ShardDescriptor shard, Recoveries.Source source, long survivorNode, FillPosition progress) {}
 
   /**
    * @param threads runs each task on a virtual thread of its own
@@ -74,7 +74,7 @@ public final class SuccessorFiller {
     nextCheckNanos = now + CHECK_NANOS;
     List<Long> due = new ArrayList<>(dueShards());
     obstacles.keepOnly(due);
-    // Otherwise some shards whose survivor is away could take all places again and again.
+    // Shards that have failed come last. Otherwise four of them could keep all others waiting.
     due.sort(Comparator.comparing(obstacles::has));
     for (long shard : due) {
       if (underWay.size() < SHARDS_AT_ONCE_MAX && underWay.add(shard)) {
@@ -101,7 +101,7 @@ public final class SuccessorFiller {
         .filter(RaftReplica::leads)
         .flatMap(leader -> leader.machine().keyValues())
         .filter(machine -> machine.shardState().filter(SuccessorFiller::isUnopened).isPresent())
-        .map(KeyValueMachine::fillProgress)
+        .map(KeyValueMachine::fillPosition)
         .filter(progress -> !progress.isDone())
         .map(
             progress ->
@@ -144,8 +144,11 @@ public final class SuccessorFiller {
     }
     Outcome.OfWrite outcome = router.fill(shard.id(), page, node.clock().nanos() + PAGE_NANOS);
     pace.rest(page.length, node.clock().nanos() - begun);
-    return outcome instanceof Outcome.Replaced
-        ? Optional.empty()
-        : Optional.of("the new shard takes no writes, for lack of room or of a majority");
+    return switch (outcome) {
+      case Outcome.Replaced _ -> Optional.empty();
+      case Outcome.DiskFull _ -> Optional.of("the disk of one of its nodes is full");
+      case Outcome.MemoryFull _ -> Optional.of("the memory of one of its nodes is full");
+      default -> Optional.of("its nodes are busy, or most of them don't answer");
+    };
   }
 }

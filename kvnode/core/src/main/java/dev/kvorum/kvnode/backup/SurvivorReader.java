@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.backup;
 import dev.kvorum.kvnode.backup.SurvivorReport.Condition;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.Recoveries;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.hosting.LocalSurvivors;
 import dev.kvorum.kvnode.shard.hosting.LocalSurvivors.Stage;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
@@ -40,7 +41,12 @@ public final class SurvivorReader {
             .apply(id)
             .orElseGet(() -> new LocalSurvivors.Found(Stage.APPLYING, host.local().replica(id)));
     Optional<RaftReplica> open = found.replica().filter(replica -> !replica.hasEnded());
-    if (isDamaged(id) || open.filter(RaftReplica::isStateMissing).isPresent()) {
+    NodeHealth health = host.local().health().own();
+    boolean isDamaged =
+        health.damageOf(id).filter(NodeHealth.DamagedReplica::isDamaged).isPresent();
+    if (health.isLogDamaged()) {
+      answer.accept(SurvivorReport.of(Condition.LOG_DAMAGED));
+    } else if (isDamaged || open.filter(RaftReplica::isStateMissing).isPresent()) {
       answer.accept(SurvivorReport.of(Condition.DAMAGED));
     } else if (open.isPresent()) {
       RaftReplica replica = open.get();
@@ -56,24 +62,21 @@ public final class SurvivorReader {
     }
   }
 
-  private boolean isDamaged(long replica) {
-    return host.local()
-        .health()
-        .of(host.self())
-        .damageOf(replica)
-        .filter(NodeHealth.DamagedReplica::isDamaged)
-        .isPresent();
-  }
-
   private static SurvivorReport report(RaftReplica replica, Stage stage, LogEnd end) {
     KeyValueMachine machine = replica.machine().keyValues().orElseThrow();
     Optional<ShardState> state = machine.shardState();
-    boolean hasAllKeys = state.filter(shard -> !shard.settings().loading()).isPresent();
+    // In its first epoch, a shard without a write may be a successor that awaits its first page.
+    boolean hasAllKeys =
+        state
+            .filter(shard -> !shard.settings().loading())
+            .filter(shard -> shard.epoch() > ShardDescriptor.FIRST_EPOCH || machine.wasWritten())
+            .isPresent();
+    boolean isBlank = end.position().index() == 0;
     Condition condition =
         switch (stage) {
           case COMPLETE -> hasAllKeys ? Condition.COMPLETE : Condition.INCOMPLETE;
           case STUCK -> Condition.STUCK;
-          case APPLYING, ABSENT -> Condition.CHANGING;
+          case APPLYING, ABSENT -> isBlank ? Condition.INCOMPLETE : Condition.CHANGING;
         };
     return new SurvivorReport(
         condition,

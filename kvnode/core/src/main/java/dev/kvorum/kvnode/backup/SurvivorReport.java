@@ -34,6 +34,8 @@ public record SurvivorReport(
     /** It can't apply the end of its log. */
     STUCK,
     DAMAGED,
+    /** The log of its node is, so the node opens no replica. */
+    LOG_DAMAGED,
     /** It has no keys, or only some of a copy that was under way. */
     INCOMPLETE,
     /** Its node never had it. */

@@ -118,7 +118,7 @@ final class ShardReconciler {
   /** A successor is opened only after the last page of its survivor (safety rule D7). */
   private boolean awaitsKeys(RaftReplica replica) {
     return filled.contains(replica.shard())
-        && !replica.machine().keyValues().orElseThrow().fillProgress().isDone();
+        && !replica.machine().keyValues().orElseThrow().fillPosition().isDone();
   }
 
   /**

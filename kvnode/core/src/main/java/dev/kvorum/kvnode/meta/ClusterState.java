@@ -170,6 +170,13 @@ public record ClusterState(
         .findFirst();
   }
 
+  /** The planned child of a shard, or the successor of a fenced one. */
+  Optional<ShardDescriptor> unopenedHeirOf(ShardDescriptor shard) {
+    return shard.change() instanceof ShardChange.Split split
+        ? shard(split.child())
+        : withSameRange(shard).filter(_ -> shard.phase().isFenced());
+  }
+
   /** Where a shard that is being founded gets its keys, unless it begins empty. */
   public Optional<Recoveries.Source> sourceOfSuccessor(ShardDescriptor shard) {
     return shard.phase() == ShardPhase.FOUNDING
@@ -271,11 +278,11 @@ public record ClusterState(
     return permits.stream().findFirst();
   }
 
-  /** Whether a node has no replica, and no move brings one there. A survivor counts if it lives. */
+  /** Whether a node has no replica, no survivor that is needed, and no move brings one there. */
   public boolean isEmpty(long node) {
     return shards.stream().allMatch(shard -> shard.placeOn(node).isEmpty())
         && moves().noneMatch(move -> move.to() == node)
-        && (recoveries.survivorsOn(node).isEmpty() || isDead(node));
+        && (recoveries.survivorsOn(node).isEmpty() || removedNodes.contains(node));
   }
 
   /** Whether a node was given up with a lost shard, and still has replicas of others. */

@@ -71,7 +71,7 @@ public sealed interface KeyspaceStep extends MetaCommand.StateChange {
     @Override
     public ClusterState applyUnversioned(ClusterState before) {
       Optional<ShardDescriptor> found =
-          before.shard(shard).filter(each -> each.phase() == ShardPhase.FOUNDING);
+          before.shard(shard).filter(each -> isPossible(before, each));
       return found.isPresent() && new KeyspaceCommand.ShardNodes(nodes).areUsableIn(before)
           ? found(
               before.withoutShard(shard),
@@ -79,6 +79,13 @@ public sealed interface KeyspaceStep extends MetaCommand.StateChange {
               found.get().range(),
               nodes)
           : before;
+    }
+
+    /** A successor whose survivor is dead may have the only copy of its keys. */
+    public static boolean isPossible(ClusterState state, ShardDescriptor shard) {
+      return shard.phase() == ShardPhase.FOUNDING
+          && state.sourceOfSuccessor(shard).stream()
+              .noneMatch(source -> state.isDead(state.recoveries().survivorOf(source).node()));
     }
   }
 

@@ -5,9 +5,7 @@ import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.FinishedOperation.End;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Commands by which a keyspace goes on after the loss of shards (safety rules D4 to D7). */
 public sealed interface LossCommand extends MetaCommand.StateChange {
@@ -86,19 +84,12 @@ public sealed interface LossCommand extends MetaCommand.StateChange {
       Keyspace found = before.keyspace(keyspace).orElseThrow();
       return before.level() < FeatureLevel.SURVIVORS || found.isLeaderless()
           ? List.of()
-          : Survivor.ofFencing(
-              before, found, shards.stream().map(ShardEpoch::shard).toList(), nodes);
+          : Survivor.leftBy(before, found, shards.stream().map(ShardEpoch::shard).toList(), nodes);
     }
 
     private static ClusterState fence(ClusterState before, ShardDescriptor shard) {
-      Optional<Long> unfinished =
-          shard.change() instanceof ShardChange.Split split
-              ? Optional.of(split.child())
-              : before
-                  .withSameRange(shard)
-                  .filter(_ -> shard.phase().isFenced())
-                  .map(ShardDescriptor::id);
-      ClusterState after = unfinished.map(before::withoutShard).orElse(before);
+      ClusterState after =
+          before.unopenedHeirOf(shard).map(heir -> before.withoutShard(heir.id())).orElse(before);
       return after
           .with(after.recoveries().withoutSourcesOf(List.of(shard)))
           .with(
@@ -150,15 +141,18 @@ public sealed interface LossCommand extends MetaCommand.StateChange {
       return sources.isEmpty() ? FeatureLevel.LOST_SHARDS : FeatureLevel.SURVIVORS;
     }
 
-    /** Whether the shards that await a successor are to be filled from these replicas. */
+    /**
+     * Whether the shards that await a successor are to be filled from these replicas. If none does,
+     * the successors that were asked for must use them all.
+     */
     public static boolean hasSources(ClusterState state, String keyspace, List<Long> replicas) {
       List<ShardDescriptor> lost = awaitingSuccessor(state, keyspace);
-      Set<Long> chosen =
-          lost.stream()
-              .flatMap(shard -> state.recoveries().sourceOf(shard).stream())
-              .map(Recoveries.Source::replica)
-              .collect(Collectors.toSet());
-      return lost.isEmpty() || chosen.equals(Set.copyOf(replicas));
+      return lost.isEmpty()
+          ? state
+              .recoveries()
+              .replicasChosenFor(state.fencedShardsOf(keyspace))
+              .containsAll(replicas)
+          : state.recoveries().replicasChosenFor(lost).equals(Set.copyOf(replicas));
     }
 
     @Override

@@ -2,6 +2,8 @@ package dev.kvorum.kvnode.meta;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +42,13 @@ public record Recoveries(List<Survivor> survivors, List<Source> sources) {
 
   public Optional<Source> sourceOf(ShardDescriptor fenced) {
     return sources.stream().filter(each -> each.shard() == fenced.id()).findFirst();
+  }
+
+  public Set<Long> replicasChosenFor(List<ShardDescriptor> fenced) {
+    return fenced.stream()
+        .flatMap(shard -> sourceOf(shard).stream())
+        .map(Source::replica)
+        .collect(Collectors.toSet());
   }
 
   public Survivor survivorOf(Source source) {

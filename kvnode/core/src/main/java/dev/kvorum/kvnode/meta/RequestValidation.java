@@ -72,6 +72,9 @@ public final class RequestValidation {
       return refuseAsConflict(
           "that is %s, and it takes replicas: drain it first".formatted(label(state, node)));
     }
+    if (refusalForSurvivor(state, node).isPresent()) {
+      return refusalForSurvivor(state, node);
+    }
     if (!state.isEmpty(node) && removeLost(state, node).isEmpty()) {
       return refuseAsConflict(
           "it may have writes to leaderless keyspaces that nobody else has: start it again, or give them up with --lost (?lost=true)");
@@ -90,6 +93,9 @@ public final class RequestValidation {
     if (!state.node(node).get().state().isDead()) {
       return refuseAsConflict("it answers, or did a moment ago: to empty it, drain it");
     }
+    if (refusalForSurvivor(state, node).isPresent()) {
+      return refusalForSurvivor(state, node);
+    }
     var byMapAlone = new ShardLoss.Evidence(state, _ -> true, _ -> NodeHealth.SOUND, _ -> false);
     Optional<ShardDescriptor> lost =
         dataShards(state)
@@ -105,6 +111,13 @@ public final class RequestValidation {
         : refuseAsConflict(
             "%d of its replicas are not replaced yet: wait, or add a node that takes them"
                 .formatted(held));
+  }
+
+  private static Optional<RequestRefusal> refusalForSurvivor(ClusterState state, long node) {
+    return state.recoveries().survivorsOn(node).stream()
+        .filter(_ -> !state.removedNodes().contains(node))
+        .findFirst()
+        .flatMap(survivor -> refuseAsConflict(lostAdvice(survivor.descriptor(state))));
   }
 
   private static String lostAdvice(ShardDescriptor lost) {

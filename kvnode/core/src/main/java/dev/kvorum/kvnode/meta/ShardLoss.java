@@ -21,25 +21,20 @@ public record ShardLoss(Keyspace keyspace, List<Lost> shards, List<NodeInfo> sil
   /**
    * @param copies the running nodes that have a replica, which a salvage may read
    * @param damaged the running nodes whose replica has lost its state
-   * @param hasSource whether a survivor is chosen for it
-   * @param isStalled whether its successor can't be filled, as the survivor is dead or damaged
+   * @param phase the shard's, but {@link ShardPhase#LOST} again if its successor can't be filled,
+   *     as the survivor is dead or damaged
+   * @param needsFence also of a fenced shard, to take back the choice of its survivor or to give up
+   *     the node of one
    */
   public record Lost(
       ShardDescriptor shard,
       List<NodeInfo> copies,
       List<NodeInfo> damaged,
-      boolean hasSource,
-      boolean isStalled) {
-    /** A stalled shard is lost once more, and needs another decision. */
-    public ShardPhase phase() {
-      return isStalled ? ShardPhase.LOST : shard.phase();
-    }
+      ShardPhase phase,
+      boolean needsFence) {
 
-    /**
-     * Fencing also takes back a choice of a survivor that was never carried out, or has stalled.
-     */
-    boolean needsFence() {
-      return !phase().isFenced() || phase() == ShardPhase.LOST && hasSource;
+    public boolean isStalled() {
+      return phase != shard.phase();
     }
   }
 
@@ -61,7 +56,7 @@ public record ShardLoss(Keyspace keyspace, List<Lost> shards, List<NodeInfo> sil
               .toList();
       return new ShardLoss(
           keyspace,
-          lost.stream().map(this::describe).toList(),
+          lost.stream().map(shard -> describe(keyspace, shard)).toList(),
           lost.stream()
               .flatMap(
                   shard -> Stream.concat(shard.replicas().stream(), survivors(keyspace, shard)))
@@ -135,18 +130,25 @@ public record ShardLoss(Keyspace keyspace, List<Lost> shards, List<NodeInfo> sil
       return voters.stream().filter(counts).count() > voters.size() / 2;
     }
 
-    private Lost describe(ShardDescriptor shard) {
+    /** A chosen survivor counts as a copy, so that no command gives it up unnoticed. */
+    private Lost describe(Keyspace keyspace, ShardDescriptor shard) {
+      Optional<Placement> source = source(shard);
+      List<Placement> places = source.map(List::of).orElse(shard.replicas());
+      ShardPhase phase =
+          source.filter(this::isDeadOrDamaged).isPresent() ? ShardPhase.LOST : shard.phase();
+      boolean givesUpNode =
+          survivors(keyspace, shard)
+              .anyMatch(place -> !runs(place) && !state.removedNodes().contains(place.node()));
       return new Lost(
           shard,
-          nodes(shard, place -> runs(place) && hasState(place)),
-          nodes(shard, place -> runs(place) && !hasState(place)),
-          source(shard).isPresent(),
-          shard.phase() == ShardPhase.REPLACING
-              && source(shard).filter(this::isDeadOrDamaged).isPresent());
+          nodes(places, place -> runs(place) && hasState(place)),
+          nodes(places, place -> runs(place) && !hasState(place)),
+          phase,
+          !phase.isFenced() || phase == ShardPhase.LOST && (source.isPresent() || givesUpNode));
     }
 
-    private List<NodeInfo> nodes(ShardDescriptor shard, Predicate<Placement> isMeant) {
-      return shard.replicas().stream()
+    private List<NodeInfo> nodes(List<Placement> places, Predicate<Placement> isMeant) {
+      return places.stream()
           .filter(isMeant)
           .flatMap(place -> state.node(place.node()).stream())
           .toList();
@@ -185,6 +187,21 @@ public record ShardLoss(Keyspace keyspace, List<Lost> shards, List<NodeInfo> sil
   /** Whether a silent node may still come back with its disk. */
   public static boolean mayReturn(ClusterState state, NodeInfo node) {
     return !state.isReplaced(node) && !state.removedNodes().contains(node.id());
+  }
+
+  /** For a drop or a restore, which doesn't wait until the successors are filled. */
+  public ShardLoss cancellingFills(ClusterState state) {
+    return new ShardLoss(
+        keyspace,
+        shards.stream()
+            .map(
+                lost ->
+                    state.recoveries().sourceOf(lost.shard()).isEmpty()
+                        ? lost
+                        : new Lost(
+                            lost.shard(), lost.copies(), lost.damaged(), ShardPhase.LOST, true))
+            .toList(),
+        silentNodes);
   }
 
   public List<Long> ids() {

@@ -26,12 +26,12 @@ public record Survivor(
 
   /**
    * The replicas that outlast the fencing of some shards. They include those of a child that is
-   * being split off, and of a donor whose keys are being taken over: each may have the only copy of
-   * its keys on its node.
+   * being split off, of a successor that is being filled, and of a donor whose keys are being taken
+   * over: each may have the only copy of its keys.
    *
    * @param givenUp the nodes whose replicas are gone
    */
-  public static List<Survivor> ofFencing(
+  public static List<Survivor> leftBy(
       ClusterState state, Keyspace keyspace, List<Long> shards, List<Long> givenUp) {
     return shards.stream()
         .flatMap(id -> state.shard(id).stream())
@@ -45,14 +45,12 @@ public record Survivor(
   }
 
   private static Stream<ShardDescriptor> withRelatives(ClusterState state, ShardDescriptor shard) {
-    Optional<Long> relative =
-        shard.change() instanceof ShardChange.Split split
-            ? Optional.of(split.child())
-            : state
-                .mergeOf(shard.id())
-                .filter(merge -> merge.phase() == OperationPhase.ADOPTING)
-                .map(Operation.Merge::donor);
-    return Stream.concat(Stream.of(shard), relative.flatMap(state::shard).stream());
+    Optional<ShardDescriptor> donor =
+        state
+            .mergeOf(shard.id())
+            .filter(merge -> merge.phase() == OperationPhase.ADOPTING)
+            .flatMap(merge -> state.shard(merge.donor()));
+    return Stream.concat(Stream.of(shard), state.unopenedHeirOf(shard).or(() -> donor).stream());
   }
 
   private static Survivor of(Keyspace keyspace, ShardDescriptor shard, Placement place) {

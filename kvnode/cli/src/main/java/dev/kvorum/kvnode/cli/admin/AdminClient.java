@@ -183,7 +183,8 @@ public final class AdminClient {
     ProblemDetail problem = answered.detail();
     // A plain port that needs TLS sends this problem too, with another detail.
     if (problem.is("path-not-found")
-        && List.of(AdminRoutes.TOP, AdminRoutes.SET_LIMITS, AdminRoutes.OUTAGES)
+        && List.of(
+                AdminRoutes.TOP, AdminRoutes.SET_LIMITS, AdminRoutes.OUTAGES, AdminRoutes.SURVIVORS)
             .contains(request.route())
         && problem.detail().contains("admin-api.md")) {
       return CallFailures.tooOld();

@@ -67,7 +67,7 @@ final class KeyspacesRecover implements Callable<Integer> {
     Optional<String> obstacle = obstacle(hasConsent, lost.info()).filter(_ -> hasLosses);
     if (obstacle.isPresent()) {
       LossText text = lost.text();
-      commandEnvironment.err().print(text.prospects());
+      commandEnvironment.err().print(text.lossesWithSurvivors());
       throw LostShards.refusal(
           obstacle.get(),
           lost.info().needsDecision() ? text.waysOut() : "The recovery goes on by itself.");

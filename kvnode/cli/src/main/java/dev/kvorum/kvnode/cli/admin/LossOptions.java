@@ -48,8 +48,8 @@ public final class LossOptions {
     return isLost;
   }
 
-  /** For a command that has another option to which the others may belong. */
-  boolean hasLost() {
+  /** Beside {@code --from-survivors}, {@code --lost} lets hashes without a survivor go on empty. */
+  boolean allowsGaps() {
     return isLost;
   }
 

@@ -28,15 +28,15 @@ record LossText(LossInfo loss, Optional<SurvivorInfo> survivors) {
 
   /** For a command that gives the shards up. */
   String losses() {
-    return with(
+    return report(
         loss.shards().stream()
             .map(shard -> line(shard.id(), shard.hashFrom(), shard.hashTo(), remains(shard)))
             .toList());
   }
 
   /** Says which survivors would be taken, if there are any. */
-  String prospects() {
-    return plan().map(plan -> with(plan.lines())).orElseGet(this::losses);
+  String lossesWithSurvivors() {
+    return plan().map(plan -> report(plan.lines())).orElseGet(this::losses);
   }
 
   private Optional<SurvivorText> plan() {
@@ -47,7 +47,7 @@ record LossText(LossInfo loss, Optional<SurvivorInfo> survivors) {
     return "  shard %s, hashes %08x-%08x: %s".formatted(shard, hashFrom, hashTo - 1, text);
   }
 
-  private String with(List<String> shardLines) {
+  private String report(List<String> shardLines) {
     if (loss.shards().isEmpty()) {
       return "keyspace %s has lost no shard%n".formatted(loss.name());
     }
@@ -74,7 +74,7 @@ record LossText(LossInfo loss, Optional<SurvivorInfo> survivors) {
     }
     return node.mayReturn()
         ? "is dead, and may come back; --give-up loses all that only its disk has"
-        : "is replaced or given up, and --lost keeps its old disk out";
+        : "is replaced or given up, and its old disk will be kept out";
   }
 
   private String remains(LossInfo.Shard shard) {

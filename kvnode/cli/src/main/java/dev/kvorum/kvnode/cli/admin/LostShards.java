@@ -78,14 +78,14 @@ public final class LostShards {
             "Start it. If it is off for good, add" + new LossText(loss).giveUpOptions());
       }
     }
-    if (loss.needsDecision()) {
+    if (loss.needsDecision() || hasFills()) {
       file().checkWritable();
     }
   }
 
   /** Throws unless the user types the keyspace's name. */
   void confirm() {
-    if (loss.needsDecision() && !isNameTyped()) {
+    if ((loss.needsDecision() || hasFills()) && !isNameTyped()) {
       throw refusal("the name was not typed", "--yes goes on without this question.");
     }
   }
@@ -95,26 +95,35 @@ public final class LostShards {
     return loss.name().equals(commandEnvironment.ask(question));
   }
 
-  /** Fences the shards, and saves the writes that they were to decide. Their locks stay. */
+  /**
+   * Fences the shards, and saves the writes that they were to decide. Their locks stay. Successors
+   * that are being filled are given up too.
+   */
   public void fence() {
-    if (fenceWithoutSaving()) {
+    if (fenceWithoutSaving(hasFills())) {
       saveUndecided(List.of());
     }
   }
 
   /** Returns false if somebody has asked for the successors already. */
-  boolean fenceWithoutSaving() {
+  boolean fenceWithoutSaving(boolean cancelsFills) {
     LossInfo now = client.send(AdminRoutes.LOST_SHARDS.of(loss.id())).value();
-    if (now.needsDecision()) {
-      if (!now.shards().equals(loss.shards())) {
-        throw refusal("other shards or copies would be lost by now", "Run the command again.");
-      }
-      client.send(
-          AdminRoutes.FENCE_LOST_SHARDS.with(
-              new AdminBodies.LostShards(loss.shardIds(), givenUp()), loss.id()));
-      commandEnvironment.err().println("fenced " + new LossText(loss).shards());
+    if (!now.needsDecision() && !cancelsFills) {
+      return false;
     }
-    return now.needsDecision();
+    if (!now.shards().equals(loss.shards())) {
+      throw refusal("other shards or copies would be lost by now", "Run the command again.");
+    }
+    var body = new AdminBodies.LostShards(loss.shardIds(), givenUp());
+    var fence = AdminRoutes.FENCE_LOST_SHARDS.with(body, loss.id());
+    client.send(cancelsFills ? fence.withParameter("cancel-fills", true) : fence);
+    commandEnvironment.err().println("fenced " + new LossText(loss).shards());
+    return true;
+  }
+
+  private boolean hasFills() {
+    return loss.shards().stream()
+        .anyMatch(shard -> shard.phase().equals("replacing") && !shard.copies().isEmpty());
   }
 
   /** Reads the lost shards again, after a step of this command has changed them. */

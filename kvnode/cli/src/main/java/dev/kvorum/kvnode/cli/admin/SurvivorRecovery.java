@@ -20,14 +20,13 @@ record SurvivorRecovery(
 
   private static final String AGAIN =
       "The shards stay fenced, and their survivors are kept. Run the command again.";
-  private static final String GAPS = "no usable replica is left for some hashes";
 
   void run() {
     SurvivorInfo forecast = client.send(AdminRoutes.SURVIVORS.of(lost.info().id())).value();
     var text = new LossText(lost.info(), Optional.of(forecast));
     var plan = new SurvivorText(forecast);
     if (options.step() != LossOptions.Step.FINISH) {
-      commandEnvironment.err().print(text.prospects());
+      commandEnvironment.err().print(text.lossesWithSurvivors());
       if (forecast.leaderless()) {
         throw LostShards.refusal("a leaderless shard can't go on from a survivor", text.waysOut());
       }
@@ -48,8 +47,10 @@ record SurvivorRecovery(
   }
 
   private void getConsent(SurvivorText plan, LossText text) {
-    if (plan.hasGaps() && !options.hasLost()) {
-      throw LostShards.refusal(GAPS + ", and only --lost gives their keys up", text.waysOut());
+    if (plan.hasGaps() && !options.allowsGaps()) {
+      throw LostShards.refusal(
+          "no usable replica is left for some hashes, and only --lost gives their keys up",
+          text.waysOut());
     }
     commandEnvironment.err().print(SurvivorText.RISKS);
     lost.checkMayFence();
@@ -60,7 +61,7 @@ record SurvivorRecovery(
 
   /** Returns the choice for which the undecided writes are saved. */
   private SurvivorText fenceAndChoose(SurvivorText announced) {
-    if (!lost.fenceWithoutSaving()) {
+    if (!lost.fenceWithoutSaving(false)) {
       return announced;
     }
     List<String> fenced = lost.info().shardIds();
@@ -71,13 +72,12 @@ record SurvivorRecovery(
     lost.refresh();
     var chosen = new SurvivorText(survivors());
     if (!chosen.choosesAs(announced)) {
-      confirmOther(chosen);
+      confirmOther(chosen, announced);
     }
     lost.saveUndecided(chosen.sources());
     return chosen;
   }
 
-  /** A node reports a survivor as stuck if it makes no progress, so this wait ends. */
   private void awaitSettled() {
     new ProgressPoller(commandEnvironment.err(), KeyspaceSender.POLL_INTERVAL)
         .until(
@@ -88,6 +88,10 @@ record SurvivorRecovery(
                     ExitCode.FAILED, "more shards are lost by now", AGAIN);
               }
               poller.print("the survivors apply their logs\n");
+              if (poller.hasWaited(KeyspaceSender.TIMEOUT)) {
+                throw new CommandFailedException(
+                    ExitCode.FAILED, "a survivor's node still starts, or applies its log", AGAIN);
+              }
               return Optional.of(now).filter(SurvivorInfo::settled);
             });
   }
@@ -97,12 +101,12 @@ record SurvivorRecovery(
   }
 
   /** The end of a log may have a split or a merge, or a survivor may turn out to be damaged. */
-  private void confirmOther(SurvivorText chosen) {
+  private void confirmOther(SurvivorText chosen, SurvivorText announced) {
     commandEnvironment.err().println("with their whole logs applied, the survivors give this:");
     chosen.lines().forEach(commandEnvironment.err()::println);
-    if (chosen.hasGaps() && !options.hasLost()) {
+    if (chosen.hasGapsBeyond(announced)) {
       throw new CommandFailedException(
-          ExitCode.FAILED, GAPS, AGAIN + " With --lost, these hashes go on empty.");
+          ExitCode.FAILED, "hashes that seemed to survive have no usable replica", AGAIN);
     }
     if (!isConfirmed && !lost.isNameTyped()) {
       throw new CommandFailedException(ExitCode.FAILED, "the name was not typed", AGAIN);

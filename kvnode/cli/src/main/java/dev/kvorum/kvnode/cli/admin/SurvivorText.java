@@ -37,7 +37,23 @@ record SurvivorText(SurvivorInfo plan) {
 
   /** Whether some hashes that still await a decision have no survivor. */
   boolean hasGaps() {
-    return undecided().anyMatch(part -> part.source().isEmpty());
+    return gaps().findAny().isPresent();
+  }
+
+  /** Whether it leaves out hashes for which another plan has a survivor. */
+  boolean hasGapsBeyond(SurvivorText other) {
+    return gaps()
+        .anyMatch(
+            gap ->
+                other
+                    .gaps()
+                    .noneMatch(
+                        known ->
+                            known.hashFrom() <= gap.hashFrom() && gap.hashTo() <= known.hashTo()));
+  }
+
+  private Stream<SurvivorInfo.Part> gaps() {
+    return undecided().filter(part -> part.source().isEmpty());
   }
 
   /** The ids of the replicas for the hashes that still await a decision. */
@@ -104,9 +120,11 @@ record SurvivorText(SurvivorInfo plan) {
         switch (refused.reason()) {
           case "suspect" -> "it has differed from the other replicas, and a sound one is left";
           case "damaged" -> "its files are damaged";
+          case "log-damaged" ->
+              "the log of its node is damaged; a salvage of that disk may read it";
           case "incomplete" -> "it has no keys yet, or only a part of a copy";
           case "stuck" ->
-              "it can't apply the end of its log, for lack of room or of another replica";
+              "it can't apply the end of its log, for lack of room or of another replica; a salvage of that disk reads the rest";
           case "silent" -> "its node doesn't answer";
           default -> refused.reason();
         };

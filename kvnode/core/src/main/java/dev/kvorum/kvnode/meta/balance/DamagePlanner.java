@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.meta.balance;
 
+import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MemberCommand;
 import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.meta.NodeHealth;
@@ -43,10 +44,14 @@ final class DamagePlanner {
               .formatted(node.label()));
       return Optional.empty();
     }
+    ClusterState state = cluster.state();
     List<ShardDescriptor> needing =
-        cluster.state().shards().stream()
-            .filter(shard -> shard.phase().owns() && shard.placeOn(node.id()).isPresent())
-            .filter(shard -> !canSpare(cluster, shard))
+        Stream.concat(
+                state.shards().stream()
+                    .filter(shard -> shard.phase().owns() && shard.placeOn(node.id()).isPresent())
+                    .filter(shard -> !canSpare(cluster, shard)),
+                state.recoveries().survivorsOn(node.id()).stream()
+                    .flatMap(survivor -> state.shard(survivor.shard()).stream()))
             .toList();
     String why =
         "the log of %s is damaged, and may have the last copy of some writes"

@@ -6,7 +6,6 @@ import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceStep;
 import dev.kvorum.kvnode.meta.LossCommand;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.meta.ShardPhase;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -62,7 +61,7 @@ final class KeyspaceProgress {
     return balancerContext
         .state()
         .allShardsOf(keyspace.name())
-        .filter(shard -> shard.phase() == ShardPhase.FOUNDING)
+        .filter(shard -> KeyspaceStep.FoundAgain.isPossible(balancerContext.state(), shard))
         .filter(shard -> shard.nodes().stream().anyMatch(balancerContext::isDead))
         .findFirst()
         .flatMap(

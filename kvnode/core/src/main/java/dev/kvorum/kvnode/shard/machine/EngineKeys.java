@@ -37,7 +37,7 @@ public final class EngineKeys {
   /** The {@link StoredJournal}. */
   public static final byte[] JOURNAL = {0, 4};
 
-  /** The {@link FillProgress} of a shard that takes over the keys of a survivor. */
+  /** The {@link FillPosition} of a shard that takes over the keys of a survivor. */
   static final byte[] FILL = {0, 5};
 
   private static final byte DATA = 1;

@@ -13,7 +13,7 @@ import java.util.List;
  * @param fromKey the survivor's engine key at which it begins
  * @param after the progress of the shard with this page
  */
-public record FillPage(byte[] fromKey, FillProgress after, List<KeyValue> rows) {
+public record FillPage(byte[] fromKey, FillPosition after, List<KeyValue> rows) {
 
   public byte[] encode() {
     var out = new WireBuffer().raw(CommandCodec.fillHeader(rows.size()));
@@ -34,7 +34,7 @@ public record FillPage(byte[] fromKey, FillProgress after, List<KeyValue> rows) 
         in ->
             new FillPage(
                 WireBuffer.bytes(in.position(CommandCodec.EXPIRE_BYTES)),
-                FillProgress.decode(WireBuffer.bytes(in)),
+                FillPosition.decode(WireBuffer.bytes(in)),
                 WireBuffer.list(
                     in, each -> new KeyValue(WireBuffer.bytes(each), WireBuffer.bytes(each)))));
   }

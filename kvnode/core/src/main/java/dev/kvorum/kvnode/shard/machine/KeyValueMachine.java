@@ -61,7 +61,7 @@ public final class KeyValueMachine implements StateMachine {
 
   private volatile long nextExpiryMillis = StoredValue.NEVER;
   private volatile boolean hasFrozenDeadlines;
-  private volatile FillProgress fillProgress = FillProgress.NONE;
+  private volatile FillPosition fillPosition = FillPosition.NONE;
 
   /**
    * @param engine holds the shard's state; until it does, the shard owns no hashes
@@ -156,8 +156,8 @@ public final class KeyValueMachine implements StateMachine {
   }
 
   /** Of a successor that doesn't serve yet. Thread-safe. */
-  public FillProgress fillProgress() {
-    return fillProgress;
+  public FillPosition fillPosition() {
+    return fillPosition;
   }
 
   /** How many expired keys this machine has removed. Thread-safe. */
@@ -251,7 +251,7 @@ public final class KeyValueMachine implements StateMachine {
     setState(engine.get(EngineKeys.SHARD).map(ShardState::decode));
     counters = Counters.decode(engine.get(EngineKeys.COUNTERS));
     expiryUpgrade.reload();
-    fillProgress = engine.get(EngineKeys.FILL).map(FillProgress::decode).orElse(FillProgress.NONE);
+    fillPosition = engine.get(EngineKeys.FILL).map(FillPosition::decode).orElse(FillPosition.NONE);
     reloadTables(state.map(ShardState::range).orElse(HashRange.ALL));
     findNextRemoval();
     publishCounters();
@@ -387,13 +387,13 @@ public final class KeyValueMachine implements StateMachine {
         state.filter(
             shard ->
                 shard.epoch() == ShardDescriptor.FIRST_EPOCH
-                    && fillProgress.awaits(page.fromKey()));
+                    && fillPosition.awaits(page.fromKey()));
     taking.ifPresent(shard -> page.store(shard, batch));
     engine.apply(batch);
     if (taking.isPresent() && (page.isFirst() || page.after().isDone())) {
       reload();
     } else if (taking.isPresent()) {
-      fillProgress = page.after();
+      fillPosition = page.after();
     }
     return new WriteResult.Ended(new Outcome.Replaced(counters.version()));
   }
@@ -499,9 +499,9 @@ public final class KeyValueMachine implements StateMachine {
 
   private void configure(ShardSettings settings, HashRange own, Batch batch) {
     time.configure(settings, batch);
-    if (fillProgress.isDone()) {
+    if (fillPosition.isDone()) {
       batch.delete(EngineKeys.FILL);
-      fillProgress = FillProgress.NONE;
+      fillPosition = FillPosition.NONE;
     }
     long before = counters.version();
     counters = counters.atLeast(settings.versionsAbove());

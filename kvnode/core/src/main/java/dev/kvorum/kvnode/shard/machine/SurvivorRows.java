@@ -31,7 +31,7 @@ public record SurvivorRows(KeyValueMachine survivor, HashRange range, long versi
   /**
    * @param bytesMax how much to read, with the rows of other hashes; a larger row comes alone
    */
-  public FillPage pageAfter(FillProgress before, int bytesMax) {
+  public FillPage pageAfter(FillPosition before, int bytesMax) {
     List<KeyValue> rows = new ArrayList<>();
     long readBytes = 0;
     var rest = new KeyRange(before.nextKey(), KeyRange.ALL.end());
@@ -60,9 +60,9 @@ public record SurvivorRows(KeyValueMachine survivor, HashRange range, long versi
     return page(before, Optional.empty(), rows);
   }
 
-  private static FillPage page(FillProgress before, Optional<byte[]> nextKey, List<KeyValue> rows) {
+  private static FillPage page(FillPosition before, Optional<byte[]> nextKey, List<KeyValue> rows) {
     long bytes = before.bytes() + rows.stream().mapToLong(SurvivorRows::bytesOf).sum();
-    var after = new FillProgress(nextKey.orElse(new byte[0]), bytes, nextKey.isEmpty());
+    var after = new FillPosition(nextKey.orElse(new byte[0]), bytes, nextKey.isEmpty());
     return new FillPage(before.nextKey(), after, rows);
   }
 

@@ -28,8 +28,8 @@ public record LogEnd(LogPosition position, long lastWriteMillis) {
     long first = Math.max(status.base(), status.persisted() - ENTRIES_SEARCHED_MAX) + 1;
     for (long index = status.persisted(); index >= first; index--) {
       Entry entry = wal.read(replica, index, 1).getFirst();
-      if (entry.kind() == EntryKind.COMMAND && CommandCodec.isProposal(entry.data())) {
-        stampMillis = Math.abs(CommandCodec.stampOf(entry.data()));
+      if (entry.kind() == EntryKind.COMMAND && !CommandCodec.isExpire(entry.data())) {
+        stampMillis = CommandCodec.stampOf(entry.data());
         break;
       }
     }
@@ -39,6 +39,8 @@ public record LogEnd(LogPosition position, long lastWriteMillis) {
             .flatMap(keys -> keys.time().date())
             .map(TimeState.LoggedDate::aheadMillis)
             .orElse(0L);
-    return new LogEnd(core.lastPosition(), stampMillis == 0 ? 0 : stampMillis + aheadMillis);
+    // A leader that knows no stamp of its shard yet gives its own date, with a minus sign.
+    return new LogEnd(
+        core.lastPosition(), stampMillis <= 0 ? -stampMillis : stampMillis + aheadMillis);
   }
 }

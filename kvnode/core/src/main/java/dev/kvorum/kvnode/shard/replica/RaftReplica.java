@@ -36,6 +36,9 @@ public final class RaftReplica {
   private final PublishedState published;
   private volatile @Nullable EngineSize engineSize;
 
+  /** Kept once it can't change, as finding it reads the log. Used on the replica thread. */
+  private Optional<LogEnd> finalLogEnd = Optional.empty();
+
   private record EngineSize(long bytes, long atNanos) {}
 
   /**
@@ -350,7 +353,12 @@ public final class RaftReplica {
 
   /** The answer comes on the replica thread; a replica that has ended gives none. */
   public void findLogEnd(Consumer<LogEnd> answer) {
-    inbox.execute(core -> answer.accept(LogEnd.of(id(), core, context.wal(), machine)));
+    inbox.execute(
+        core -> {
+          LogEnd end = finalLogEnd.orElseGet(() -> LogEnd.of(id(), core, context.wal(), machine));
+          finalLogEnd = Optional.of(end).filter(_ -> isComplete());
+          answer.accept(end);
+        });
   }
 
   /** A stale read asks for a more exact age of this replica's state. */

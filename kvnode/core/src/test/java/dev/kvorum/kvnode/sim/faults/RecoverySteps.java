@@ -11,7 +11,6 @@ import dev.kvorum.kvnode.meta.LossCommand;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.NodeInfo;
-import dev.kvorum.kvnode.meta.Recoveries;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardLoss;
 import dev.kvorum.kvnode.node.NodeComponents;
@@ -82,9 +81,11 @@ public record RecoverySteps(SimContext context, NodeComponents core, Keyspace ke
         new LossCommand.Replace(
             keyspace.id(),
             map.fencedShardsOf(keyspace.name()).stream().map(ShardDescriptor::id).toList(),
-            LossCommand.awaitingSuccessor(map, keyspace.name()).stream()
-                .flatMap(shard -> map.recoveries().sourceOf(shard).stream())
-                .map(Recoveries.Source::replica)
+            map
+                .recoveries()
+                .replicasChosenFor(LossCommand.awaitingSuccessor(map, keyspace.name()))
+                .stream()
+                .sorted()
                 .toList(),
             now()));
   }

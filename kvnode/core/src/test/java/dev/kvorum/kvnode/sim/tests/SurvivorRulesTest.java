@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.sim.tests;
 
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.Recoveries;
+import dev.kvorum.kvnode.meta.RequestValidation;
 import dev.kvorum.kvnode.meta.ShardLoss;
 import dev.kvorum.kvnode.meta.ShardPhase;
 import dev.kvorum.kvnode.shard.machine.Consistency;
@@ -199,10 +201,39 @@ class SurvivorRulesTest {
       ShardLoss loss = lossOf(cluster);
       assertEquals(ShardPhase.LOST, loss.shards().getFirst().phase());
       assertTrue(loss.refusalToFence(cluster.map(), loss.ids(), List.of()).isPresent());
+      assertTrue(RequestValidation.removeLost(cluster.map(), survivor.id()).isPresent());
+      assertFalse(cluster.map().isEmpty(survivor.id()), "its id may come back");
       cluster.boot(survivor);
       cluster.until("it goes on by itself", command::isDone);
       assertHasFirstKeys(cluster);
     }
+  }
+
+  /** The replicas of the successor become survivors, and those without all keys are refused. */
+  @Test
+  void aFillThatIsCancelledAfterAnyPageCanBeBegunAgain() {
+    try (var cluster = cluster(2, EngineKind.MEMORY)) {
+      RecoveryCommand.loseDisks(cluster, lost(cluster));
+      var command = new RecoveryCommand(cluster);
+      for (long bytes : new long[] {0, 1, 200}) {
+        cluster.until("a successor has begun", () -> filledBytes(cluster) >= bytes);
+        cluster.propose(lossOf(cluster).cancellingFills(cluster.map()).fence(0));
+        assertEquals(ShardPhase.LOST, cluster.shards().getFirst().phase());
+      }
+      cluster.until("the keyspace has recovered", command::isDone);
+      assertHasFirstKeys(cluster);
+    }
+  }
+
+  /** Negative until a replica of the successor has a state. */
+  private static long filledBytes(DirectedCluster cluster) {
+    return cluster.map().withSameRange(cluster.shards().getFirst()).stream()
+        .flatMap(
+            shard -> cluster.nodes().stream().flatMap(node -> node.replica(shard.id()).stream()))
+        .filter(replica -> replica.machine().shardState().isPresent())
+        .mapToLong(replica -> replica.machine().keyValues().orElseThrow().fillPosition().bytes())
+        .max()
+        .orElse(-1);
   }
 
   private static SimNode survivor(DirectedCluster cluster) {

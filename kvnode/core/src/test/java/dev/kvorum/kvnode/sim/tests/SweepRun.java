@@ -214,7 +214,7 @@ final class SweepRun implements AutoCloseable {
         replica.isEngineFree(),
         replica.machine().keyValues().orElseThrow().isNeeded(),
         replica.machine().keyValues().orElseThrow().transactions().isEmpty(),
-        replica.machine().keyValues().orElseThrow().fillProgress().bytes(),
+        replica.machine().keyValues().orElseThrow().fillPosition().bytes(),
         engine.isUnfinished(),
         engine.sourceReplica(),
         engine.progress(),

@@ -90,7 +90,9 @@ record LossService(ClusterControl cluster) {
     Keyspace keyspace = KeyspaceService.known(state, call.name());
     LostShards body = body(call);
     List<Long> nodes = body.giveUp().stream().map(node -> ResourceNames.node(node, state)).toList();
-    return answer(cluster.losses().fence(evidence(state).of(keyspace), ids(body), nodes), keyspace);
+    ShardLoss loss = evidence(state).of(keyspace);
+    ShardLoss fenced = call.query().flag("cancel-fills") ? loss.cancellingFills(state) : loss;
+    return answer(cluster.losses().fence(fenced, ids(body), nodes), keyspace);
   }
 
   private Answer<SurvivorInfo> survivors(AdminCall call) {

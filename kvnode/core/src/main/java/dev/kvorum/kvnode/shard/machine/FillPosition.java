@@ -10,9 +10,9 @@ import java.util.Arrays;
  * @param nextKey the survivor's engine key at which the next page begins
  * @param bytes of the rows so far
  */
-public record FillProgress(byte[] nextKey, long bytes, boolean isDone) {
+public record FillPosition(byte[] nextKey, long bytes, boolean isDone) {
 
-  public static final FillProgress NONE = new FillProgress(new byte[0], 0, false);
+  public static final FillPosition NONE = new FillPosition(new byte[0], 0, false);
 
   private static final byte FORMAT = 1;
 
@@ -25,11 +25,11 @@ public record FillProgress(byte[] nextKey, long bytes, boolean isDone) {
     return new WireBuffer().u8(FORMAT).bytes(nextKey).u64(bytes).u8(isDone ? 1 : 0).done();
   }
 
-  public static FillProgress decode(byte[] encoded) {
+  public static FillPosition decode(byte[] encoded) {
     return WireBuffer.read(
         encoded,
         "the progress of a fill",
         FORMAT,
-        in -> new FillProgress(WireBuffer.bytes(in), in.getLong(), WireBuffer.flag(in)));
+        in -> new FillPosition(WireBuffer.bytes(in), in.getLong(), WireBuffer.flag(in)));
   }
 }

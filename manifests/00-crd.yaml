@@ -118,6 +118,8 @@ spec:
                     default: 14
                     description: "How many verified backups stay."
                     format: "int32"
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: "integer"
                   keepDropped:
                     description: "The last backup of a dropped or replaced keyspace\
@@ -143,14 +145,28 @@ spec:
                           anyOf:
                           - type: "integer"
                           - type: "string"
+                          minimum: 0
+                          pattern: "^[+]?[.]?[0-9]{1,32}([.][0-9]{0,32})?([^0-9].{0,3})?$"
                           x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                          - message: "each amount must be a quantity of 0 or more,\
+                              \ as 500m, 512Mi or 2G"
+                            rule: "isQuantity(string(self))"
+                        maxProperties: 12
                         type: "object"
                       requests:
                         additionalProperties:
                           anyOf:
                           - type: "integer"
                           - type: "string"
+                          minimum: 0
+                          pattern: "^[+]?[.]?[0-9]{1,32}([.][0-9]{0,32})?([^0-9].{0,3})?$"
                           x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                          - message: "each amount must be a quantity of 0 or more,\
+                              \ as 500m, 512Mi or 2G"
+                            rule: "isQuantity(string(self))"
+                        maxProperties: 12
                         type: "object"
                     type: "object"
                   schedule:
@@ -425,6 +441,9 @@ spec:
                                       type: "array"
                                   type: "object"
                                 weight:
+                                  format: "int32"
+                                  maximum: 2147483647
+                                  minimum: -2147483648
                                   type: "integer"
                               type: "object"
                             type: "array"
@@ -526,6 +545,9 @@ spec:
                                       type: "string"
                                   type: "object"
                                 weight:
+                                  format: "int32"
+                                  maximum: 2147483647
+                                  minimum: -2147483648
                                   type: "integer"
                               type: "object"
                             type: "array"
@@ -652,6 +674,9 @@ spec:
                                       type: "string"
                                   type: "object"
                                 weight:
+                                  format: "int32"
+                                  maximum: 2147483647
+                                  minimum: -2147483648
                                   type: "integer"
                               type: "object"
                             type: "array"
@@ -769,6 +794,8 @@ spec:
                                   anyOf:
                                   - type: "integer"
                                   - type: "string"
+                                  minimum: 0
+                                  pattern: "^[+]?([0-9]{1,32}([.][0-9]{0,32})?|[.][0-9]{1,32})([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]{1,3})?$"
                                   x-kubernetes-int-or-string: true
                                 resource:
                                   type: "string"
@@ -833,14 +860,17 @@ spec:
                             type: "string"
                         type: "object"
                       fsGroup:
+                        format: "int64"
                         type: "integer"
                       fsGroupChangePolicy:
                         type: "string"
                       runAsGroup:
+                        format: "int64"
                         type: "integer"
                       runAsNonRoot:
                         type: "boolean"
                       runAsUser:
+                        format: "int64"
                         type: "integer"
                       seLinuxChangePolicy:
                         type: "string"
@@ -864,6 +894,7 @@ spec:
                         type: "object"
                       supplementalGroups:
                         items:
+                          format: "int64"
                           type: "integer"
                         type: "array"
                       supplementalGroupsPolicy:
@@ -900,6 +931,7 @@ spec:
                         operator:
                           type: "string"
                         tolerationSeconds:
+                          format: "int64"
                           type: "integer"
                         value:
                           type: "string"
@@ -924,12 +956,16 @@ spec:
                 description: "Nodes, each a pod with a volume. kubectl scale changes\
                   \ it."
                 format: "int32"
+                maximum: 2147483647
+                minimum: -2147483648
                 type: "integer"
               replicationFactor:
                 default: 3
                 description: "Replicas of each shard: odd, and at most as many as\
                   \ nodes; may be changed at any time."
                 format: "int32"
+                maximum: 2147483647
+                minimum: -2147483648
                 type: "integer"
               resources:
                 description: "CPU and memory of a node. Without this field it requests\
@@ -942,31 +978,49 @@ spec:
                       anyOf:
                       - type: "integer"
                       - type: "string"
+                      minimum: 0
+                      pattern: "^[+]?[.]?[0-9]{1,32}([.][0-9]{0,32})?([^0-9].{0,3})?$"
                       x-kubernetes-int-or-string: true
+                      x-kubernetes-validations:
+                      - message: "each amount must be a quantity of 0 or more, as\
+                          \ 500m, 512Mi or 2G"
+                        rule: "isQuantity(string(self))"
                     description: "As for a container of Kubernetes."
+                    maxProperties: 12
                     type: "object"
                   requests:
                     additionalProperties:
                       anyOf:
                       - type: "integer"
                       - type: "string"
+                      minimum: 0
+                      pattern: "^[+]?[.]?[0-9]{1,32}([.][0-9]{0,32})?([^0-9].{0,3})?$"
                       x-kubernetes-int-or-string: true
+                      x-kubernetes-validations:
+                      - message: "each amount must be a quantity of 0 or more, as\
+                          \ 500m, 512Mi or 2G"
+                        rule: "isQuantity(string(self))"
                     description: "As for a container of Kubernetes."
+                    maxProperties: 12
                     type: "object"
                 type: "object"
                 x-kubernetes-validations:
                 - message: "resources.requests.memory must not be over resources.limits.memory,\
                     \ which is 1Gi unless given"
-                  rule: "!has(self.requests) || !('memory' in self.requests) || quantity(string(self.requests['memory'])).compareTo(quantity(has(self.limits)\
+                  rule: "!has(self.requests) || !('memory' in self.requests) || !isQuantity(string(self.requests['memory']))\
+                    \ || (has(self.limits) && 'memory' in self.limits && !isQuantity(string(self.limits['memory'])))\
+                    \ || quantity(string(self.requests['memory'])).compareTo(quantity(has(self.limits)\
                     \ && 'memory' in self.limits ? string(self.limits['memory']) :\
                     \ '1Gi')) <= 0"
                 - message: "resources.requests.cpu must not be over resources.limits.cpu"
                   rule: "!has(self.requests) || !('cpu' in self.requests) || !has(self.limits)\
-                    \ || !('cpu' in self.limits) || quantity(string(self.requests['cpu'])).compareTo(quantity(string(self.limits['cpu'])))\
+                    \ || !('cpu' in self.limits) || !isQuantity(string(self.requests['cpu']))\
+                    \ || !isQuantity(string(self.limits['cpu'])) || quantity(string(self.requests['cpu'])).compareTo(quantity(string(self.limits['cpu'])))\
                     \ <= 0"
                 - message: "resources.limits.memory must be at least 256Mi: a node\
                     \ doesn't start with less"
-                  rule: "!has(self.limits) || !('memory' in self.limits) || quantity(string(self.limits['memory'])).compareTo(quantity('256Mi'))\
+                  rule: "!has(self.limits) || !('memory' in self.limits) || !isQuantity(string(self.limits['memory']))\
+                    \ || quantity(string(self.limits['memory'])).compareTo(quantity('256Mi'))\
                     \ >= 0"
               restoreFrom:
                 description: "The backup that a new cluster begins with. It has no\
@@ -1079,6 +1133,8 @@ spec:
                 description: "Shards of the keyspace, 1 to 256; may be changed at\
                   \ any time."
                 format: "int32"
+                maximum: 2147483647
+                minimum: -2147483648
                 type: "integer"
               storage:
                 description: "The nodes' volumes."
@@ -1105,6 +1161,7 @@ spec:
                     description: "Of each node's volume, as 10Gi. It may grow, and\
                       \ go back while volumes haven't grown."
                     maxLength: 32
+                    pattern: "^[+]?[.]?[0-9]{1,32}([.][0-9]{0,32})?([^0-9].{0,3})?$"
                     type: "string"
                 required:
                 - "size"
@@ -1112,6 +1169,9 @@ spec:
                 x-kubernetes-validations:
                 - message: "storage.size must be a quantity, as 10Gi"
                   rule: "isQuantity(self.size)"
+                - message: "storage.size must be above 0"
+                  rule: "!isQuantity(self.size) || quantity(self.size).asApproximateFloat()\
+                    \ > 0.0"
               tls:
                 description: "Encryption, and the nodes' certificate."
                 properties:
@@ -1419,6 +1479,7 @@ spec:
                     message:
                       type: "string"
                     observedGeneration:
+                      format: "int64"
                       type: "integer"
                     reason:
                       type: "string"

@@ -40,6 +40,7 @@ spec:
               cluster:
                 description: "The KVCluster in the same namespace."
                 maxLength: 63
+                pattern: "^[a-z]([-a-z0-9]*[a-z0-9])?$"
                 type: "string"
               defaultTtl:
                 description: "How long keys live that are written without a TTL, as\
@@ -101,16 +102,21 @@ spec:
                 description: "Size of all replicas above which puts are refused, as\
                   \ 10Gi; 0 for none."
                 maxLength: 32
+                pattern: "^[+]?[.]?[0-9]{1,32}([.][0-9]{0,32})?([^0-9].{0,3})?$"
                 type: "string"
               replicationFactor:
                 description: "Odd; without: that of the cluster at first. In leaderless\
                   \ it can't be changed. The KVCluster sets that of default."
                 format: "int32"
+                maximum: 2147483647
+                minimum: -2147483648
                 type: "integer"
               shards:
                 description: "1 to 256; without: 1 at first. The KVCluster sets the\
                   \ shards of default."
                 format: "int32"
+                maximum: 2147483647
+                minimum: -2147483648
                 type: "integer"
             required:
             - "cluster"
@@ -158,6 +164,7 @@ spec:
                     message:
                       type: "string"
                     observedGeneration:
+                      format: "int64"
                       type: "integer"
                     reason:
                       type: "string"

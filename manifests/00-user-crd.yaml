@@ -90,6 +90,8 @@ spec:
                   requestsPerSecond:
                     description: "On each node. Each line of a batch is a request."
                     format: "int32"
+                    maximum: 2147483647
+                    minimum: -2147483648
                     type: "integer"
                 type: "object"
                 x-kubernetes-validations:
@@ -128,6 +130,7 @@ spec:
                     message:
                       type: "string"
                     observedGeneration:
+                      format: "int64"
                       type: "integer"
                     reason:
                       type: "string"

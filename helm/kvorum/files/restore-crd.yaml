@@ -220,6 +220,7 @@ spec:
                     message:
                       type: "string"
                     observedGeneration:
+                      format: "int64"
                       type: "integer"
                     reason:
                       type: "string"

@@ -6,7 +6,6 @@ import dev.kvorum.operator.reconcile.HealthServer;
 import dev.kvorum.operator.reconcile.OperatorMetrics;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
@@ -75,10 +74,7 @@ public final class Main implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     Logging.begin(logLevel);
-    KubernetesClient client =
-        new KubernetesClientBuilder()
-            .withConfig(OperatorSetup.clientConfig(Config.autoConfigure(null)))
-            .build();
+    KubernetesClient client = OperatorSetup.clientBuilder(Config.autoConfigure(null)).build();
     OperatorMetrics metrics = new OperatorMetrics();
     Set<String> given = Set.copyOf(namespaces);
     OperatorSetup operatorSetup =

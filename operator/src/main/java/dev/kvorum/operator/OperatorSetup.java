@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.api.config.ControllerConfigurationOverrider;
@@ -54,13 +55,17 @@ public record OperatorSetup(String name, Set<String> namespaces, String leaseNam
    * closes the connection of a request that times out; with HTTP/2 all later requests would use the
    * same dead connection.
    */
-  public static Config clientConfig(Config given) {
-    return new ConfigBuilder(given)
-        .withConnectionTimeout((int) REQUEST.toMillis())
-        .withRequestTimeout((int) REQUEST.toMillis())
-        .withRequestRetryBackoffLimit(0)
-        .withHttp2Disable(true)
-        .build();
+  public static KubernetesClientBuilder clientBuilder(Config given) {
+    Config config =
+        new ConfigBuilder(given)
+            .withConnectionTimeout((int) REQUEST.toMillis())
+            .withRequestTimeout((int) REQUEST.toMillis())
+            .withRequestRetryBackoffLimit(0)
+            .withHttp2Disable(true)
+            .build();
+    return new KubernetesClientBuilder()
+        .withConfig(config)
+        .withKubernetesSerialization(ClientSerialization.create());
   }
 
   /** Returns an operator that isn't started yet. */

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.crd.generator.annotation.AdditionalPrinterColumn;
 import io.fabric8.generator.annotation.ValidationRule;
 import io.fabric8.kubernetes.api.model.Namespaced;
-import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.ShortNames;
 import io.fabric8.kubernetes.model.annotation.Version;
@@ -80,10 +79,17 @@ import io.fabric8.kubernetes.model.annotation.Version;
             + " !self.spec.backup.target.claimName.matches('-[0-9]+$')",
     message =
         "backup.target.claimName must not be the claim of a node, which may be deleted with it")
-public final class KVCluster extends CustomResource<KVClusterSpec, KVClusterStatus>
+public final class KVCluster extends KvorumResource<KVClusterSpec, KVClusterStatus>
     implements Namespaced {
 
   public static final String GROUP = "kvorum.dev";
+
+  /** The format of a cluster's name. */
+  public static final String NAME = "^[a-z]([-a-z0-9]*[a-z0-9])?$";
+
+  public KVCluster() {
+    super(KVClusterSpec.class, KVClusterStatus.class);
+  }
 
   @Override
   @JsonPropertyDescription("The desired state of the cluster.")

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.crd.generator.annotation.AdditionalPrinterColumn;
 import io.fabric8.generator.annotation.ValidationRule;
 import io.fabric8.kubernetes.api.model.Namespaced;
-import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.ShortNames;
 import io.fabric8.kubernetes.model.annotation.Version;
+import java.util.Optional;
 
 /** A keyspace of a cluster in the same namespace. {@code kubectl get kvks} lists them. */
 @Group(KVCluster.GROUP)
@@ -34,13 +34,26 @@ import io.fabric8.kubernetes.model.annotation.Version;
     message =
         "spec.name is missing, and metadata.name can't be a keyspace's name: that has up to 63"
             + " characters of a-z, 0-9 and -, and begins with a letter")
-public final class KVKeyspace extends CustomResource<KVKeyspaceSpec, KVKeyspaceStatus>
+public final class KVKeyspace extends KvorumResource<KVKeyspaceSpec, KVKeyspaceStatus>
     implements Namespaced {
+
+  public KVKeyspace() {
+    super(KVKeyspaceSpec.class, KVKeyspaceStatus.class);
+  }
 
   /** The keyspace's name in the cluster. */
   public String keyspace() {
     String name = getSpec().name();
     return name == null ? getMetadata().getName() : name;
+  }
+
+  /** The CRD of 0.5.0 takes any text for the cluster's name. */
+  @Override
+  public Optional<String> specProblem() {
+    return getSpec().cluster().matches(KVCluster.NAME)
+        ? super.specProblem()
+        : Optional.of(
+            "spec.cluster: \"%s\" can't be the name of a KVCluster".formatted(getSpec().cluster()));
   }
 
   @Override

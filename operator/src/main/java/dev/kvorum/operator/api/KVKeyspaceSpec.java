@@ -3,7 +3,9 @@ package dev.kvorum.operator.api;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
@@ -51,7 +53,10 @@ import io.fabric8.generator.annotation.ValidationRule;
     message = "keepDropped must be whole hours or days from 0h to 30d, as 24h or 7d")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record KVKeyspaceSpec(
-    @JsonPropertyDescription("The KVCluster in the same namespace.") @Required @Size(max = 63)
+    @JsonPropertyDescription("The KVCluster in the same namespace.")
+        @Required
+        @Size(max = 63)
+        @Pattern(KVCluster.NAME)
         String cluster,
     @JsonPropertyDescription("In the cluster; without: that of this resource.") @Size(max = 63)
         String name,
@@ -70,6 +75,8 @@ public record KVKeyspaceSpec(
     @JsonPropertyDescription(
             "Size of all replicas above which puts are refused, as 10Gi; 0 for none.")
         @Size(max = 32)
+        @Pattern(Quantities.LIMITS)
+        @JsonDeserialize(using = Quantities.TextReader.class)
         String quota,
     @JsonPropertyDescription("Whether nodes log who writes which key. Without: false at first.")
         Boolean logWrites,

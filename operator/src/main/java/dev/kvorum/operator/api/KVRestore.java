@@ -3,7 +3,6 @@ package dev.kvorum.operator.api;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.crd.generator.annotation.AdditionalPrinterColumn;
 import io.fabric8.kubernetes.api.model.Namespaced;
-import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.Version;
 
@@ -43,8 +42,12 @@ import io.fabric8.kubernetes.model.annotation.Version;
     name = "Age",
     jsonPath = ".metadata.creationTimestamp",
     type = AdditionalPrinterColumn.Type.DATE)
-public final class KVRestore extends CustomResource<KVRestoreSpec, KVRestoreStatus>
+public final class KVRestore extends KvorumResource<KVRestoreSpec, KVRestoreStatus>
     implements Namespaced {
+
+  public KVRestore() {
+    super(KVRestoreSpec.class, KVRestoreStatus.class);
+  }
 
   @Override
   @JsonPropertyDescription("What to restore. It can't be changed.")

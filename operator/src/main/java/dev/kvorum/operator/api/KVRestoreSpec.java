@@ -40,7 +40,7 @@ public record KVRestoreSpec(
     @JsonPropertyDescription("The KVCluster in the same namespace that gets the data.")
         @Required
         @Size(max = 63)
-        @Pattern("^[a-z]([-a-z0-9]*[a-z0-9])?$")
+        @Pattern(KVCluster.NAME)
         String cluster,
     @JsonPropertyDescription("The id of a backup or an increment, as 20261229T020000Z-5f0c.")
         @Size(max = 32)

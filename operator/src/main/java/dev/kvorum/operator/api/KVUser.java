@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.crd.generator.annotation.AdditionalPrinterColumn;
 import io.fabric8.generator.annotation.ValidationRule;
 import io.fabric8.kubernetes.api.model.Namespaced;
-import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.Version;
 
@@ -31,7 +30,11 @@ import io.fabric8.kubernetes.model.annotation.Version;
     value = "has(self.spec.name) || self.metadata.name.size() <= 63",
     message =
         "spec.name is missing, and metadata.name can't be a user's name: that has up to 63 characters")
-public final class KVUser extends CustomResource<KVUserSpec, KVUserStatus> implements Namespaced {
+public final class KVUser extends KvorumResource<KVUserSpec, KVUserStatus> implements Namespaced {
+
+  public KVUser() {
+    super(KVUserSpec.class, KVUserStatus.class);
+  }
 
   /** The user's name in the cluster. */
   public String user() {

@@ -15,7 +15,7 @@ import java.util.List;
             + " (!has(self.name) || self.name == oldSelf.name)",
     message = "cluster and name can't be changed: create another KVUser")
 @ValidationRule(
-    value = "self.cluster.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",
+    value = "self.cluster.matches('" + KVCluster.NAME + "')",
     message = "cluster must be the name of a KVCluster in the same namespace")
 @ValidationRule(
     value =

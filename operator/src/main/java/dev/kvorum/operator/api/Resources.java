@@ -10,6 +10,8 @@ import java.util.Map;
 @ValidationRule(
     value =
         "!has(self.requests) || !('memory' in self.requests) ||"
+            + " !isQuantity(string(self.requests['memory'])) ||"
+            + " (has(self.limits) && 'memory' in self.limits && !isQuantity(string(self.limits['memory']))) ||"
             + " quantity(string(self.requests['memory'])).compareTo(quantity("
             + "has(self.limits) && 'memory' in self.limits ? string(self.limits['memory']) : '1Gi'"
             + ")) <= 0",
@@ -19,12 +21,14 @@ import java.util.Map;
 @ValidationRule(
     value =
         "!has(self.requests) || !('cpu' in self.requests) || !has(self.limits) ||"
-            + " !('cpu' in self.limits) || quantity(string(self.requests['cpu'])).compareTo("
+            + " !('cpu' in self.limits) || !isQuantity(string(self.requests['cpu'])) ||"
+            + " !isQuantity(string(self.limits['cpu'])) || quantity(string(self.requests['cpu'])).compareTo("
             + "quantity(string(self.limits['cpu']))) <= 0",
     message = "resources.requests.cpu must not be over resources.limits.cpu")
 @ValidationRule(
     value =
         "!has(self.limits) || !('memory' in self.limits) ||"
+            + " !isQuantity(string(self.limits['memory'])) ||"
             + " quantity(string(self.limits['memory'])).compareTo(quantity('256Mi')) >= 0",
     message = "resources.limits.memory must be at least 256Mi: a node doesn't start with less")
 @JsonIgnoreProperties(ignoreUnknown = true)

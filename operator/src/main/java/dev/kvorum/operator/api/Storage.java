@@ -3,7 +3,9 @@ package dev.kvorum.operator.api;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
@@ -12,12 +14,17 @@ import io.fabric8.generator.annotation.ValidationRule;
 @ValidationRule(
     value = "isQuantity(self.size)",
     message = "storage.size must be a quantity, as 10Gi")
+@ValidationRule(
+    value = "!isQuantity(self.size) || quantity(self.size).asApproximateFloat() > 0.0",
+    message = "storage.size must be above 0")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Storage(
     @JsonPropertyDescription(
             "Of each node's volume, as 10Gi. It may grow, and go back while volumes haven't grown.")
         @Required
         @Size(max = 32)
+        @Pattern(Quantities.LIMITS)
+        @JsonDeserialize(using = Quantities.TextReader.class)
         String size,
     @JsonProperty("class") @JsonPropertyDescription("StorageClass; without: the default one.")
         String className,

@@ -7,6 +7,7 @@
  *
  * <p>The classes ignore unknown fields, since the CRD may be that of a later operator. Otherwise a
  * single resource with a new field, even a default, would keep this operator from reading any
- * cluster.
+ * cluster. For the same reason {@link dev.kvorum.operator.api.KvorumResource} leaves out the values
+ * that can't be used, since the CRD may also be that of an earlier operator, with fewer rules.
  */
 package dev.kvorum.operator.api;

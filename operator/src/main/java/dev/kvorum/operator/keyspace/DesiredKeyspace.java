@@ -4,8 +4,8 @@ import dev.kvorum.client.admin.AdminBodies.KeyspaceSettings;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVKeyspaceSpec;
+import dev.kvorum.operator.api.Quantities;
 import dev.kvorum.operator.model.Durations;
-import io.fabric8.kubernetes.api.model.Quantity;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -32,8 +32,7 @@ record DesiredKeyspace(String name, KeyspaceSettings body) {
             Optional.ofNullable(spec.history()).map(Durations::withOneUnit),
             Optional.ofNullable(spec.historyKeeps())
                 .map(keeps -> keeps.name().toLowerCase(Locale.ROOT)),
-            Optional.ofNullable(spec.quota())
-                .map(quota -> Quantity.getAmountInBytes(new Quantity(quota)).longValue()),
+            Optional.ofNullable(spec.quota()).map(Quantities::bytes),
             Optional.ofNullable(spec.mode()).map(mode -> mode.text()),
             Optional.ofNullable(spec.engine()).map(engine -> engine.text()),
             Optional.ofNullable(spec.replicationFactor()).filter(_ -> isSized),

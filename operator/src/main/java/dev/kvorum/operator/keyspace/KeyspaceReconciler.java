@@ -13,11 +13,13 @@ import dev.kvorum.operator.observe.ClusterNodes;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.reconcile.ClusterResources;
 import dev.kvorum.operator.reconcile.EventPublisher;
+import dev.kvorum.operator.reconcile.ResourceProblems;
 import dev.kvorum.operator.reconcile.StatusWriter;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.ErrorStatusUpdateControl;
 import io.javaoperatorsdk.operator.api.reconciler.PrimaryUpdateAndCacheUtils;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
@@ -68,18 +70,40 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
       return UpdateControl.noUpdate();
     }
     // The cache may lack the last status, which decides about a drop.
-    KVKeyspace keyspace = client.resource(cached).get();
-    if (keyspace == null
-        || !keyspace.getMetadata().getUid().equals(cached.getMetadata().getUid())) {
-      return UpdateControl.noUpdate();
-    }
+    return ClusterResources.current(client, cached)
+        .map(keyspace -> reconcileCurrent(keyspace, context))
+        .orElseGet(UpdateControl::noUpdate);
+  }
+
+  @Override
+  public ErrorStatusUpdateControl<KVKeyspace> updateErrorStatus(
+      KVKeyspace cached, Context<KVKeyspace> context, Exception e) {
+    return ResourceProblems.afterFailure(
+        cached,
+        e,
+        why ->
+            ClusterResources.current(client, cached)
+                .ifPresent(
+                    keyspace ->
+                        status(
+                            keyspace,
+                            KeyspaceState.waiting(ResourceProblems.RECONCILE_FAILED, why),
+                            List.of())));
+  }
+
+  private UpdateControl<KVKeyspace> reconcileCurrent(
+      KVKeyspace keyspace, Context<KVKeyspace> context) {
     if (keyspace.isMarkedForDeletion()) {
       return keyspace.hasFinalizer(FINALIZER)
           ? deleted(keyspace, context)
           : UpdateControl.noUpdate();
     }
     Optional<KVCluster> cluster = clusterOf(keyspace);
-    KeyspaceState state = observe(keyspace, cluster);
+    KeyspaceState state =
+        keyspace
+            .specProblem()
+            .map(problem -> KeyspaceState.refused(ResourceProblems.INVALID_SPEC, problem))
+            .orElseGet(() -> observe(keyspace, cluster));
     updateFinalizer(keyspace, state, context);
     return status(
         keyspace,
@@ -171,7 +195,9 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
         .forEach(
             warning ->
                 events.publish(keyspace, Level.WARNING, warning.reason(), warning.message()));
-    statusWriter.write(keyspace, state.asStatusOf(keyspace, warnings));
+    KVKeyspaceStatus status = state.asStatusOf(keyspace, warnings);
+    ResourceProblems.warnOfNew(events, keyspace, status);
+    statusWriter.write(keyspace, status);
     return UpdateControl.<KVKeyspace>noUpdate()
         .rescheduleAfter(state.isReady() || !state.isAccepted() ? IDLE : WAITING);
   }

@@ -5,6 +5,7 @@ import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVClusterStatus;
 import dev.kvorum.operator.api.KVClusterStatus.ReceiptView;
+import dev.kvorum.operator.api.Storage;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.model.SecurityRollout;
 import dev.kvorum.operator.model.SupportingObjects;
@@ -39,7 +40,6 @@ import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
-import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,15 +60,12 @@ import java.util.stream.Stream;
         @MaxReconciliationInterval(interval = 30, timeUnit = TimeUnit.SECONDS))
 public final class ClusterReconciler implements Reconciler<KVCluster> {
 
-  private static final Logger LOG = System.getLogger(ClusterReconciler.class.getName());
-
   /** After a step, to observe its effect at once. */
   private static final Duration SOON = Duration.ofMillis(500);
 
   /** While waiting for nodes, whose progress causes no events at the API server. */
   private static final Duration WAITING = Duration.ofSeconds(2);
 
-  private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
   private static final Duration IDLE = Duration.ofSeconds(15);
 
   private final KubernetesClient client;
@@ -148,7 +145,12 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
     forgetDeletedClusters();
     return observer
         .current(cached)
-        .map(this::reconcile)
+        .map(
+            cluster ->
+                cluster
+                    .specProblem()
+                    .map(problem -> refuse(cluster, problem))
+                    .orElseGet(() -> reconcile(cluster)))
         .orElseGet(() -> UpdateControl.<KVCluster>noUpdate().rescheduleAfter(IDLE));
   }
 
@@ -158,6 +160,25 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
         clusters.get().map(each -> each.getMetadata().getUid()).collect(Collectors.toSet());
     eventPublisher.forgetAllExcept(existing);
     serverSideApply.forgetAllExcept(existing);
+  }
+
+  /** Leaves the nodes as they are. A user who sets Retain may delete the cluster next. */
+  private UpdateControl<KVCluster> refuse(KVCluster cluster, String problem) {
+    long begun = System.nanoTime();
+    Storage storage = cluster.getSpec().storage();
+    if (storage == null || storage.retain() == Storage.Retention.RETAIN) {
+      dataRetention.release(cluster);
+    }
+    metrics.reconciled(
+        new StepOutcome(StepOutcome.Phase.REFUSED, ResourceProblems.INVALID_SPEC, problem),
+        System.nanoTime() - begun);
+    report(cluster, UnobservedStatus.ofInvalidSpec(cluster, problem, Instant.now()));
+    return UpdateControl.<KVCluster>noUpdate().rescheduleAfter(IDLE);
+  }
+
+  private void report(KVCluster cluster, KVClusterStatus status) {
+    ResourceProblems.warnOfNew(eventPublisher, cluster, status);
+    statusWriter.write(cluster, status);
   }
 
   private UpdateControl<KVCluster> reconcile(KVCluster resource) {
@@ -211,6 +232,9 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
         .ifPresent(
             found ->
                 eventPublisher.publish(cluster, Level.WARNING, "Degraded", found.getMessage()));
+    if (stepOutcome.phase() != StepOutcome.Phase.REFUSED) { // a refused step has its Event
+      ResourceProblems.warnOfNew(eventPublisher, cluster, status);
+    }
     statusWriter.write(cluster, status);
     return UpdateControl.<KVCluster>noUpdate().rescheduleAfter(nextDelay(stepOutcome));
   }
@@ -235,18 +259,17 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
   @Override
   public ErrorStatusUpdateControl<KVCluster> updateErrorStatus(
       KVCluster cached, Context<KVCluster> context, Exception e) {
-    LOG.log(
-        Level.WARNING, "the reconciliation of " + cached.getMetadata().getName() + " failed", e);
     metrics.failed(Conditions.OBSERVATION_FAILED);
-    String why = String.valueOf(e.getMessage());
     // The cache may lack the last status, which this one would then erase.
-    observer
-        .current(cached)
-        .ifPresent(
-            cluster ->
-                statusWriter.write(
-                    cluster, StatusView.ofFailedObservation(cluster, why, Instant.now())));
-    return ErrorStatusUpdateControl.<KVCluster>noStatusUpdate().rescheduleAfter(AFTER_FAILURE);
+    return ResourceProblems.afterFailure(
+        cached,
+        e,
+        why ->
+            observer
+                .current(cached)
+                .ifPresent(
+                    cluster ->
+                        report(cluster, UnobservedStatus.ofFailure(cluster, why, Instant.now()))));
   }
 
   private StepOutcome step(StepSecurity stage, DesiredState desiredState, Observation observation) {
@@ -323,7 +346,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
       case IDLE, REFUSED -> IDLE;
       case DONE -> SOON;
       case WAITING -> stepOutcome.waitsFor(Reason.PAUSED) ? IDLE : WAITING;
-      case FAILED -> AFTER_FAILURE;
+      case FAILED -> ResourceProblems.AFTER_FAILURE;
     };
   }
 }

@@ -17,9 +17,20 @@ public final class ClusterResources {
 
   private ClusterResources() {}
 
+  /**
+   * The resource as the API server has it; empty once it is deleted, also if another has its name.
+   */
+  public static <R extends HasMetadata> Optional<R> current(KubernetesClient client, R cached) {
+    return Optional.ofNullable(client.resource(cached).get())
+        .filter(found -> found.getMetadata().getUid().equals(cached.getMetadata().getUid()));
+  }
+
   /** The cluster of this name in the resource's namespace. */
   public static Optional<KVCluster> cluster(
       KubernetesClient client, HasMetadata resource, String name) {
+    if (!name.matches(KVCluster.NAME)) {
+      return Optional.empty(); // the name would become part of a request's path
+    }
     return Optional.ofNullable(
         client
             .resources(KVCluster.class)

@@ -14,6 +14,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Sets the owner references of volume claims and bootstrap record. With {@code retain: Delete} the
@@ -37,6 +38,27 @@ final class DataRetention {
     boolean goes = owner == DataOwner.RESOURCE;
     observation.claims().values().forEach(claim -> updateOwners(cluster, claim, goes));
     observation.record().ifPresent(record -> updateOwners(cluster, record, goes));
+  }
+
+  /** Makes the data outlive the resource, without a look at the rest of the spec. */
+  void release(KVCluster cluster) {
+    var metadata = cluster.getMetadata();
+    Stream.<HasMetadata>concat(
+            client
+                .persistentVolumeClaims()
+                .inNamespace(metadata.getNamespace())
+                .withLabels(ObjectNames.selector(metadata.getName()))
+                .list()
+                .getItems()
+                .stream(),
+            Stream.ofNullable(
+                client
+                    .configMaps()
+                    .inNamespace(metadata.getNamespace())
+                    .withName(ObjectNames.record(metadata.getName()))
+                    .get()))
+        .filter(object -> object.hasOwnerReferenceFor(metadata.getUid()))
+        .forEach(object -> updateOwners(cluster, object, false));
   }
 
   /** For a record of an earlier operator, or one that was restored by hand. */

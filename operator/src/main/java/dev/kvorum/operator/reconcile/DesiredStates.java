@@ -2,10 +2,10 @@ package dev.kvorum.operator.reconcile;
 
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVClusterSpec;
+import dev.kvorum.operator.api.Quantities;
 import dev.kvorum.operator.api.Storage.Retention;
 import dev.kvorum.operator.model.PodTemplateName;
 import dev.kvorum.operator.plan.DesiredState;
-import io.fabric8.kubernetes.api.model.Quantity;
 
 /** Reads the desired state from a spec. */
 final class DesiredStates {
@@ -20,7 +20,7 @@ final class DesiredStates {
         spec.shards(),
         spec.replicationFactor(),
         spec.engine().text(),
-        Quantity.getAmountInBytes(new Quantity(spec.storage().size())).longValue(),
+        Quantities.bytes(spec.storage().size()),
         spec.storage().retain() == Retention.DELETE,
         spec.pause(),
         spec.hibernate(),

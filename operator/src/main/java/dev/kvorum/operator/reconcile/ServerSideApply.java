@@ -2,6 +2,7 @@ package dev.kvorum.operator.reconcile;
 
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.backup.Applier;
+import dev.kvorum.operator.model.FieldOrigins;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.plan.Reason;
 import dev.kvorum.operator.plan.Step;
@@ -11,6 +12,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -57,10 +59,23 @@ final class ServerSideApply implements Applier {
       return Optional.of(
           new Step.Refuse(
               Reason.APPLY_REFUSED,
-              "%s %s is refused by the API server: %s"
+              "%s %s is refused by the API server%s: %s"
                   .formatted(
-                      object.getKind(), object.getMetadata().getName(), ApiErrors.message(e))));
+                      object.getKind(),
+                      object.getMetadata().getName(),
+                      origins(object, e),
+                      ApiErrors.message(e))));
     }
+  }
+
+  /** Names the fields of the KVCluster that the refused values come from, if there are any. */
+  private static String origins(HasMetadata object, KubernetesClientException refusal) {
+    List<String> fields =
+        ApiErrors.refusedFields(refusal)
+            .flatMap(path -> FieldOrigins.of(object.getKind(), path).stream())
+            .distinct()
+            .toList();
+    return fields.isEmpty() ? "" : " because of " + String.join(" and ", fields);
   }
 
   /** Applies the object unless the same was applied recently. */

@@ -110,7 +110,10 @@ public final class StatusWriter<S extends Record & HasConditions> {
     ObjectNode metadata = patch.putObject("metadata").put("name", resource.getMetadata().getName());
     preconditions.forEach(metadata::put);
     patch.set("status", status);
-    client.resource(resource).subresource("status").patch(APPLY, patch.toString());
+    client
+        .resource(resource)
+        .subresource("status")
+        .patch(APPLY, client.getKubernetesSerialization().asJson(patch));
   }
 
   /**

@@ -11,6 +11,7 @@ import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.reconcile.ApiErrors;
 import dev.kvorum.operator.reconcile.ClusterResources;
 import dev.kvorum.operator.reconcile.EventPublisher;
+import dev.kvorum.operator.reconcile.ResourceProblems;
 import dev.kvorum.operator.reconcile.StatusWriter;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -19,6 +20,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.ErrorStatusUpdateControl;
 import io.javaoperatorsdk.operator.api.reconciler.MaxReconciliationInterval;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
@@ -66,12 +68,33 @@ public final class RestoreReconciler implements Reconciler<KVRestore> {
       return UpdateControl.noUpdate();
     }
     // The cache may lack the last status, and a restore that has ended must get no other Job.
-    KVRestore restore = client.resource(cached).get();
-    if (restore == null
-        || !restore.getMetadata().getUid().equals(cached.getMetadata().getUid())
-        || isSettled(restore)) {
-      return UpdateControl.noUpdate();
-    }
+    return ClusterResources.current(client, cached)
+        .filter(restore -> !isSettled(restore))
+        .map(this::reconcileCurrent)
+        .orElseGet(UpdateControl::noUpdate);
+  }
+
+  /** A restore that has ended keeps its result. */
+  @Override
+  public ErrorStatusUpdateControl<KVRestore> updateErrorStatus(
+      KVRestore cached, Context<KVRestore> context, Exception e) {
+    return ResourceProblems.afterFailure(
+        cached,
+        e,
+        why ->
+            ClusterResources.current(client, cached)
+                .filter(restore -> !RestorePhase.of(restore).hasEnded())
+                .ifPresent(
+                    restore ->
+                        report(
+                            restore,
+                            new RestoreState(
+                                RestorePhase.of(restore),
+                                ResourceProblems.RECONCILE_FAILED,
+                                why))));
+  }
+
+  private UpdateControl<KVRestore> reconcileCurrent(KVRestore restore) {
     Optional<TargetCluster> cluster =
         ClusterResources.cluster(client, restore, restore.getSpec().cluster())
             .map(found -> new TargetCluster(found, nodes));
@@ -105,6 +128,9 @@ public final class RestoreReconciler implements Reconciler<KVRestore> {
 
   private RestoreState observe(KVRestore restore, Optional<TargetCluster> cluster) {
     RestorePhase phase = RestorePhase.of(restore);
+    if (restore.specProblem().isPresent()) {
+      return new RestoreState(phase, ResourceProblems.INVALID_SPEC, restore.specProblem().get());
+    }
     String name = restore.getSpec().cluster();
     try {
       return cluster.isEmpty()
@@ -141,6 +167,9 @@ public final class RestoreReconciler implements Reconciler<KVRestore> {
         client.resource(job.get()).delete();
       }
       state = outcome.of(found);
+    } else if (cluster.resource().specProblem().isPresent()) {
+      // The Job's pod is made from the cluster's spec.
+      throw new IOException(cluster.resource().specProblem().get());
     } else {
       state = new RestoreStart(client).attempt(restore, cluster);
     }

@@ -9,6 +9,7 @@ import dev.kvorum.operator.api.KVRestoreSpec.Replacement;
 import dev.kvorum.operator.api.KVRestoreStatus;
 import dev.kvorum.operator.api.KVRestoreStatus.KeyspaceProgress;
 import dev.kvorum.operator.reconcile.ConditionMetadata;
+import dev.kvorum.operator.reconcile.ResourceProblems;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -70,6 +71,8 @@ record RestoreState(
         || result.has("warnings")
         || reason.equals(KEYSPACE_LEFT_OUT)
         || reason.equals(FEWER_REPLICAS)
+        || reason.equals(ResourceProblems.INVALID_SPEC)
+        || reason.equals(ResourceProblems.RECONCILE_FAILED)
         || reason.equals(KVRestoreStatus.STUCK)
         || reason.equals(KVRestoreStatus.RETRYING);
   }

@@ -4,7 +4,7 @@ import dev.kvorum.client.admin.AdminBodies.UserRights;
 import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.api.KVUserSpec;
-import io.fabric8.kubernetes.api.model.Quantity;
+import dev.kvorum.operator.api.Quantities;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -32,9 +32,7 @@ record DesiredUser(String name, UserRights body, UserInfo.Limits limits) {
   private static UserInfo.Limits inNumbers(KVUserSpec.Limits limits) {
     return new UserInfo.Limits(
         Objects.requireNonNullElse(limits.requestsPerSecond(), 0),
-        Quantity.getAmountInBytes(
-                new Quantity(Objects.requireNonNullElse(limits.bytesPerSecond(), "0")))
-            .longValue());
+        Quantities.bytes(Objects.requireNonNullElse(limits.bytesPerSecond(), "0")));
   }
 
   boolean hasLimitsOf(UserInfo current) {

@@ -13,6 +13,7 @@ import dev.kvorum.operator.plan.Reason;
 import dev.kvorum.operator.reconcile.ApiErrors;
 import dev.kvorum.operator.reconcile.ClusterResources;
 import dev.kvorum.operator.reconcile.EventPublisher;
+import dev.kvorum.operator.reconcile.ResourceProblems;
 import dev.kvorum.operator.reconcile.StatusWriter;
 import dev.kvorum.operator.tls.ClusterCertificates;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -20,6 +21,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.ErrorStatusUpdateControl;
 import io.javaoperatorsdk.operator.api.reconciler.PrimaryUpdateAndCacheUtils;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
@@ -82,11 +84,30 @@ public final class UserReconciler implements Reconciler<KVUser> {
       return UpdateControl.noUpdate();
     }
     return status(
-        user, older.map(UserReconciler::nameTaken).orElseGet(() -> observe(user, context)));
+        user,
+        user.specProblem()
+            .map(problem -> UserState.refused(ResourceProblems.INVALID_SPEC, problem))
+            .or(() -> older.map(UserReconciler::nameTaken))
+            .orElseGet(() -> observe(user, context)));
+  }
+
+  @Override
+  public ErrorStatusUpdateControl<KVUser> updateErrorStatus(
+      KVUser cached, Context<KVUser> context, Exception e) {
+    return ResourceProblems.afterFailure(
+        cached,
+        e,
+        why ->
+            ClusterResources.current(client, cached)
+                .ifPresent(
+                    user ->
+                        status(user, UserState.waiting(ResourceProblems.RECONCILE_FAILED, why))));
   }
 
   private UpdateControl<KVUser> status(KVUser user, UserState state) {
-    statusWriter.write(user, state.asStatusOf(user, Instant.now()));
+    KVUserStatus status = state.asStatusOf(user, Instant.now());
+    ResourceProblems.warnOfNew(events, user, status);
+    statusWriter.write(user, status);
     return UpdateControl.<KVUser>noUpdate().rescheduleAfter(state.rests() ? IDLE : WAITING);
   }
 

@@ -14,14 +14,13 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.RecordComponent;
-import java.lang.reflect.Type;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -39,7 +38,12 @@ class CrdTest {
   }
 
   private static void check(String file, CustomResourceDefinition crd) throws IOException {
-    String made = Serialization.asYaml(crd);
+    // Fabric8 writes each bound as a double, in a form that some readers of YAML take for text.
+    String made =
+        Pattern.compile("(?<=imum: )[-0-9.E]+")
+            .matcher(Serialization.asYaml(crd))
+            .replaceAll(
+                bound -> new BigDecimal(bound.group()).stripTrailingZeros().toPlainString());
     for (String prefix : List.of("../manifests/00-", "../helm/kvorum/files/")) {
       Path committed = Path.of(prefix + file);
       if (Boolean.getBoolean("record")) {
@@ -122,8 +126,8 @@ class CrdTest {
     for (JsonNode version : tree.at("/spec/versions")) {
       ObjectNode schema = (ObjectNode) version.at("/schema/openAPIV3Schema");
       schema.putArray("required").add("spec");
-      sizeIntegers(schema.at("/properties/spec"), spec);
-      sizeIntegers(schema.at("/properties/status"), status);
+      SchemaLimits.addToSpec(schema.at("/properties/spec"), spec);
+      SchemaLimits.addToStatus(schema.at("/properties/status"), status);
       orderColumns((ObjectNode) version, type);
       if (type == KVRestore.class) { // kstatus takes a resource without a status for done
         ((ObjectNode) schema.at("/properties/status"))
@@ -149,21 +153,5 @@ class CrdTest {
           });
     }
     columns.removeAll().addAll(ordered);
-  }
-
-  /** Adds the format of integers from the classes, since the generator doesn't. */
-  private static void sizeIntegers(JsonNode schema, Type type) {
-    if (type instanceof ParameterizedType list && list.getRawType() == List.class) {
-      sizeIntegers(schema.path("items"), list.getActualTypeArguments()[0]);
-    } else if (type == Integer.class) {
-      ((ObjectNode) schema).put("format", "int32");
-    } else if (type == Long.class) {
-      ((ObjectNode) schema).put("format", "int64");
-    } else if (type instanceof Class<?> record && record.isRecord()) {
-      for (RecordComponent component : record.getRecordComponents()) {
-        sizeIntegers(
-            schema.path("properties").path(component.getName()), component.getGenericType());
-      }
-    }
   }
 }

@@ -34,6 +34,14 @@ class ResourceReferenceTest {
       The fields of [KVCluster](#kvcluster), [KVKeyspace](#kvkeyspace), [KVUser](#kvuser) and [KVRestore](#kvrestore), as
       `kubectl explain` shows them. A required field is needed only if its parent is given. [Conditions](conditions.md) explains the
       reasons in a status.
+
+      The API server refuses a value that the operator can't use, and names its field. Whole numbers go up to 2147483647, except for the
+      ids in `pod.securityContext` and `tolerationSeconds`. A quantity has Kubernetes' format, as `500m`, `512Mi` or `2G`, and is not
+      negative. Each map of `requests` or `limits` has up to 12 quantities.
+
+      An older CRD may still admit such a value. The operator then changes nothing for that resource, and names the field in an Event and
+      a condition with the reason `InvalidSpec`. Correct the value, or delete the resource. Values that only Kubernetes or the nodes can
+      check, such as a schedule or a toleration, are reported in the condition `Accepted`.
       """;
 
   /** Kubernetes documents the members of these. */
@@ -81,7 +89,7 @@ class ResourceReferenceTest {
     }
 
     Stream<String> rules() {
-      return Stream.of(schema, schema.path("items"))
+      return Stream.of(schema, schema.path("items"), schema.path("additionalProperties"))
           .flatMap(
               each -> each.path("x-kubernetes-validations").findValuesAsText("message").stream())
           .map(message -> "- `%s`: %s\n".formatted(path, escaped(message)));

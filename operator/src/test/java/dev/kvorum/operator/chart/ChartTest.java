@@ -260,6 +260,10 @@ class ChartTest {
           cluster.spec.engine=btree          | 'leveldb', 'lmdb', 'memory', 'rocksdb'
           cluster.spec.replica=3             | additional properties 'replica' not allowed
           cluster.spec.storage.size=10GB     | size is '10GB', and must be a quantity, as 10Gi
+          backup.keep=9999999999             | /backup/keep
+          backup.resources.limits.memory=2GB | /backup/resources/limits/memory
+          cluster.spec.resources.limits.memory=2GB | /cluster/spec/resources/limits/memory
+          cluster.spec.backup.target.claimName=c,cluster.spec.backup.keep=9999999999 | /cluster/spec/backup/keep
           cluster.spec.storage.size=null     | missing property 'size'
           cluster.spec.ingress.path=kv       | ingress.path is 'kv', and must begin with /
           cluster.spec.config.data=/tmp      | and not 'data': the rest is the operator's

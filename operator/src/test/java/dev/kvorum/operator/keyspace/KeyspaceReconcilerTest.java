@@ -43,6 +43,14 @@ class KeyspaceReconcilerTest {
   }
 
   @Test
+  void failedReconciliationEndsReadyWithOneEvent() throws Exception {
+    assertEquals("True", cluster.apply("orders", "").at("/conditions/1/status").asText());
+    cluster.fail("orders");
+    assertEquals("False", cluster.fail("orders").path("status").asText());
+    assertEquals(List.of("Warning: a fault"), cluster.events("ReconcileFailed"));
+  }
+
+  @Test
   void refusedResourceDropsNothing() throws Exception {
     assertEquals("Refused", cluster.apply("orders", REFUSED).at("/conditions/0/reason").asText());
     assertDeletionKeeps("orders");

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The CRD at a real API server: validation, defaults, the scale subresource and columns. */
 @ExtendWith(K3s.class)
@@ -63,6 +64,7 @@ class CrdLiveTest {
         Arguments.of(
             "resources: {limits: {memory: 128Mi}}, " + SIZE,
             "resources.limits.memory must be at least 256Mi"),
+        Arguments.of("storage: {size: '0'}", "storage.size must be above 0"),
         Arguments.of("config: {data: /else}, " + SIZE, "config may set sync, sync-interval"),
         Arguments.of("config: {sync: sometimes}, " + SIZE, "config.sync must be always"),
         Arguments.of("config: {dead-after: '60'}, " + SIZE, "dead-after must be durations"),
@@ -100,8 +102,25 @@ class CrdLiveTest {
     assertTrue(refused.getMessage().contains(reason), refused.getMessage());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"resources: %s", "backup: {target: {claimName: b}, resources: %s}"})
+  void wrongQuantityIsRefusedInOneSentenceThatNamesItsField(String spec, K3s.Server server) {
+    String wrong = spec.formatted("{limits: {memory: 2GB}}") + ", " + SIZE;
+    var refused =
+        assertThrows(
+            KubernetesClientException.class,
+            () -> create(server.client(), server.namespace(), wrong));
+
+    var causes = refused.getStatus().getDetails().getCauses();
+    assertEquals(1, causes.size(), refused::getMessage);
+    assertTrue(causes.getFirst().getField().endsWith("limits[memory]"), refused::getMessage);
+    assertTrue(causes.getFirst().getMessage().contains("must be a quantity"), refused::getMessage);
+  }
+
   static Stream<String> rightSpecs() {
     return Stream.of(
+        "resources: {limits: {cpu: '.5', memory: '1.073741824e+09', example.com/gpu: 1}}",
+        "backup: {target: {claimName: b}, keep: 2147483647, resources: {requests: {cpu: 0}}}",
         "ingress: {host: kv.example.com}",
         "ingress: {host: '*.example.com'}",
         "ingress: {host: kv-1}",

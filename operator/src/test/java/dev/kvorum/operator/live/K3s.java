@@ -1,6 +1,7 @@
 package dev.kvorum.operator.live;
 
 import dev.kvorum.operator.K3sContainers;
+import dev.kvorum.operator.OperatorSetup;
 import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVUser;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -46,10 +47,10 @@ final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResol
 
   private static final List<String> CRDS =
       List.of(
-          "../manifests/00-crd.yaml",
-          "../manifests/00-keyspace-crd.yaml",
-          "../manifests/00-restore-crd.yaml",
-          "../manifests/00-user-crd.yaml");
+          "manifests/00-crd.yaml",
+          "manifests/00-keyspace-crd.yaml",
+          "manifests/00-restore-crd.yaml",
+          "manifests/00-user-crd.yaml");
   private static final String NAMESPACE = "live-";
   private static final String NO_FINALIZERS = "{\"metadata\":{\"finalizers\":null}}";
 
@@ -95,15 +96,24 @@ final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResol
               .withConnectionTimeout(TIMEOUT_MILLIS)
               .withRequestTimeout(TIMEOUT_MILLIS)
               .build();
-      client = new KubernetesClientBuilder().withConfig(access).build();
+      // It reads all that the operator can read, and has deadlines of its own.
+      client = OperatorSetup.clientBuilder(access).withConfig(access).build();
       refuseAnOperator();
       installCrds();
       grant();
     }
 
     void installCrds() {
+      installCrds(Path.of(".."));
+    }
+
+    /** Installs the CRDs of the folder {@code manifests} in this folder. */
+    void installCrds(Path project) {
       client
-          .resourceList(CRDS.stream().flatMap(each -> apply(each).stream()).toList())
+          .resourceList(
+              CRDS.stream()
+                  .flatMap(each -> apply(project.resolve(each).toString()).stream())
+                  .toList())
           .waitUntilCondition(K3s::isEstablished, Eventually.LONG.toSeconds(), TimeUnit.SECONDS);
     }
 
@@ -218,7 +228,7 @@ final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResol
         client.namespaces().withName(NAMESPACE + number).delete();
       }
       ROLES.forEach(file -> client.resourceList(read(file)).delete());
-      List<HasMetadata> crds = CRDS.stream().flatMap(each -> read(each).stream()).toList();
+      List<HasMetadata> crds = CRDS.stream().flatMap(each -> read("../" + each).stream()).toList();
       client.resourceList(crds).delete();
       Eventually.that(
           "the CRD goes",

@@ -4,13 +4,14 @@ import dev.kvorum.operator.OperatorSetup;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.reconcile.OperatorMetrics;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.http.AsyncBody;
+import io.fabric8.kubernetes.client.http.BasicBuilder;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.http.Interceptor;
 import io.javaoperatorsdk.operator.Operator;
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -27,6 +28,13 @@ import java.util.regex.Pattern;
 
 /** An operator in this JVM, configured as in its pod, with its own proxy to the API server. */
 final class LiveOperator implements AutoCloseable {
+
+  /**
+   * The objects of a resource whose name begins with this are checked by the API server, but not
+   * stored. The resource gets its status and its Events, and the Secrets and ConfigMaps that the
+   * operator reads back.
+   */
+  static final String DRY_RUN = "dry-run-";
 
   private static final Pattern STATUS = Pattern.compile(".*/(kv\\w+)/[^/]+/status");
 
@@ -55,10 +63,12 @@ final class LiveOperator implements AutoCloseable {
     this.changesLeft = new AtomicInteger(changes);
     this.flakyConnection = server.wire();
     this.client =
-        new KubernetesClientBuilder()
-            .withConfig(OperatorSetup.clientConfig(server.through(flakyConnection)))
+        OperatorSetup.clientBuilder(server.through(flakyConnection))
             .withHttpClientBuilderConsumer(
-                builder -> builder.addOrReplaceInterceptor("changes", new Counting()))
+                builder ->
+                    builder
+                        .addOrReplaceInterceptor("changes", new Counting())
+                        .addOrReplaceInterceptor("dry runs", new DryRuns()))
             .build();
     NodeAdminClient admin =
         new NodeAdminClient(
@@ -105,6 +115,17 @@ final class LiveOperator implements AutoCloseable {
       kubelet.deafen(true);
       flakyConnection.cut();
       dead.countDown();
+    }
+  }
+
+  private static final class DryRuns implements Interceptor {
+    @Override
+    public void before(BasicBuilder builder, HttpRequest request, RequestTags tags) {
+      URI uri = request.uri();
+      if (String.valueOf(request.bodyString()).contains(DRY_RUN)
+          && !uri.getPath().matches(".*/(status|events|(secrets|configmaps).*)")) {
+        builder.uri(URI.create(uri + (uri.getQuery() == null ? "?" : "&") + "dryRun=All"));
+      }
     }
   }
 

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
 
 /**
@@ -119,8 +120,23 @@ public final class MockedCluster<S, R extends CustomResource<?, S>> implements A
 
   public void reconcile(String name) throws Exception {
     R resource = resource(name).get();
+    storingStatus(resource, () -> reconciler.reconcile(resource, context(resource)));
+  }
+
+  /** Ends a reconciliation with an exception, and returns the condition {@code Ready}. */
+  public JsonNode fail(String name) throws Exception {
+    R resource = resource(name).get();
+    var failure = new IllegalStateException("a fault");
+    storingStatus(
+        resource, () -> reconciler.updateErrorStatus(resource, context(resource), failure));
+    return RawResource.condition(
+        Serialization.jsonMapper().valueToTree(resource(name).get().getStatus()), "Ready");
+  }
+
+  private void storingStatus(R resource, Callable<?> reconciliation) throws Exception {
+    String name = resource.getMetadata().getName();
     MockedStatus<S> status = statuses.computeIfAbsent(name, _ -> new MockedStatus<>(api, resource));
-    reconciler.reconcile(resource, context(resource));
+    reconciliation.call();
     Optional<S> written = status.take();
     if (written.isPresent()) {
       R stored = resource(name).get();

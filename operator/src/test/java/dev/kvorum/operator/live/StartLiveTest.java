@@ -10,7 +10,6 @@ import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.reconcile.OperatorMetrics;
 import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.javaoperatorsdk.operator.Operator;
 import java.time.Duration;
 import java.util.Set;
@@ -42,10 +41,7 @@ class StartLiveTest {
             .build();
     binding.delete();
     try (FlakyConnection wire = server.wire();
-        KubernetesClient client =
-            new KubernetesClientBuilder()
-                .withConfig(OperatorSetup.clientConfig(server.through(wire)))
-                .build()) {
+        KubernetesClient client = OperatorSetup.clientBuilder(server.through(wire)).build()) {
       var setup = new OperatorSetup("live", Set.of(cluster.namespace()), "");
       var start =
           new OperatorStart(

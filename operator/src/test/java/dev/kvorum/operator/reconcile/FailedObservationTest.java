@@ -8,7 +8,6 @@ import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVClusterStatus;
 import dev.kvorum.operator.live.MockedStatus;
 import dev.kvorum.operator.observe.NodeAdminClient;
-import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
@@ -36,8 +35,11 @@ class FailedObservationTest {
         .updateErrorStatus(cached, null, new IllegalStateException("a fault"));
     KVClusterStatus written = status.take().orElseThrow();
     assertEquals(
-        List.of("Ready", "Degraded"),
-        written.conditions().stream().map(Condition::getType).toList());
+        List.of("Ready Unknown", "Degraded True"),
+        written.conditions().stream()
+            .map(each -> each.getType() + " " + each.getStatus())
+            .toList());
+    assertEquals("?/3", written.nodesReady());
     assertEquals("last", written.backup().lastVerifiedId());
   }
 

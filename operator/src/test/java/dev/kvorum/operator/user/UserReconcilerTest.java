@@ -51,6 +51,14 @@ class UserReconcilerTest {
   }
 
   @Test
+  void failedReconciliationEndsReadyWithOneEvent() throws Exception {
+    assertEquals("True", cluster.apply("orders", "").at("/conditions/1/status").asText());
+    cluster.fail("orders");
+    assertEquals("False", cluster.fail("orders").path("status").asText());
+    assertEquals(List.of("Warning: a fault"), cluster.events("ReconcileFailed"));
+  }
+
+  @Test
   void limitsFollowTheSpec() throws Exception {
     cluster.apply("orders", "limits: {requestsPerSecond: 500, bytesPerSecond: 1Ki}");
     assertEquals(

@@ -34,7 +34,8 @@ public final class ClusterResponse {
         status.nodeId(),
         status.isWaitingToJoin() && status.storage().empty(),
         status.clusterId(),
-        status.replicasMax().map(OptionalInt::of).orElse(OptionalInt.empty()));
+        status.replicasMax().map(OptionalInt::of).orElse(OptionalInt.empty()),
+        status.detail());
   }
 
   /**

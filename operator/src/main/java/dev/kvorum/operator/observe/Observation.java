@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +23,7 @@ import java.util.stream.Collectors;
  * @param cluster the {@code /admin/cluster} of the node with the most recent view
  * @param contact the admin port of that node, to which changes are sent
  * @param unverified why TLS with a node that runs has failed
+ * @param warnings those of {@code kv status}, from the contact; empty if it was asked in vain
  */
 public record Observation(
     ObservedState observed,
@@ -32,7 +34,32 @@ public record Observation(
     SortedMap<Integer, StatusInfo> statuses,
     Optional<ClusterInfo> cluster,
     Optional<AdminEndpoint> contact,
-    SortedMap<Integer, String> unverified) {
+    SortedMap<Integer, String> unverified,
+    Optional<List<NodeWarning>> warnings) {
+
+  /** Without warnings. */
+  public Observation(
+      ObservedState observed,
+      Optional<StatefulSet> set,
+      Optional<ConfigMap> record,
+      SortedMap<Integer, Pod> pods,
+      SortedMap<Integer, PersistentVolumeClaim> claims,
+      SortedMap<Integer, StatusInfo> statuses,
+      Optional<ClusterInfo> cluster,
+      Optional<AdminEndpoint> contact,
+      SortedMap<Integer, String> unverified) {
+    this(
+        observed,
+        set,
+        record,
+        pods,
+        claims,
+        statuses,
+        cluster,
+        contact,
+        unverified,
+        Optional.of(List.of()));
+  }
 
   /** The serial numbers of the certificates that the nodes present, without a leading zero. */
   public Set<String> serials() {

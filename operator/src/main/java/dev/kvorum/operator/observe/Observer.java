@@ -49,12 +49,14 @@ public final class Observer {
   private final NodeAdminClient admin;
   private final ExpansionRefusals refusals;
   private final AdminEndpoints endpoints;
+  private final WarningReader warnings;
 
   public Observer(KubernetesClient client, NodeAdminClient admin, ExpansionRefusals refusals) {
     this.client = client;
     this.admin = admin;
     this.refusals = refusals;
     this.endpoints = new AdminEndpoints(client);
+    this.warnings = new WarningReader(admin, System::nanoTime);
   }
 
   /**
@@ -142,7 +144,11 @@ public final class Observer {
         statuses,
         best.map(clusters::get),
         best.map(running::get),
-        unverified);
+        unverified,
+        best.isEmpty()
+            ? Optional.of(List.of())
+            : warnings.read(
+                best.map(running::get).orElseThrow(), best.map(clusters::get).orElseThrow()));
   }
 
   /** Why missing pods couldn't be created. Only messages depend on this, no decision. */

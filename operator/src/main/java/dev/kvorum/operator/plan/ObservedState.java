@@ -47,6 +47,17 @@ public record ObservedState(
         : Optional.ofNullable(creationFailures.get(ordinal));
   }
 
+  /** Why a node doesn't serve: the trouble of its pod, or else what the node itself waits for. */
+  public Optional<String> whyNotServing(int ordinal) {
+    return trouble(ordinal)
+        .or(
+            () ->
+                Optional.ofNullable(pods.get(ordinal))
+                    .flatMap(Pod::nodeStatus)
+                    .map(NodeStatus::detail)
+                    .filter(detail -> !detail.isEmpty()));
+  }
+
   /**
    * Whether it is unknown how many nodes serve: none has told that it hears the coordinator, and
    * one whose pod is ready hasn't answered.
@@ -191,9 +202,19 @@ public record ObservedState(
    *
    * @param emptyDisk whether it has never belonged to a cluster
    * @param replicasMax how many replicas its heap holds; nodes before 0.3.0 don't say
+   * @param detail what a node that isn't ready waits for
    */
   public record NodeStatus(
-      String node, boolean emptyDisk, Optional<String> clusterId, OptionalInt replicasMax) {
+      String node,
+      boolean emptyDisk,
+      Optional<String> clusterId,
+      OptionalInt replicasMax,
+      String detail) {
+
+    public NodeStatus(
+        String node, boolean emptyDisk, Optional<String> clusterId, OptionalInt replicasMax) {
+      this(node, emptyDisk, clusterId, replicasMax, "");
+    }
 
     public NodeStatus(String node, boolean emptyDisk, Optional<String> clusterId) {
       this(node, emptyDisk, clusterId, OptionalInt.empty());

@@ -1,5 +1,6 @@
 package dev.kvorum.operator.reconcile;
 
+import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.plan.DesiredState;
 import dev.kvorum.operator.plan.Evictions;
 import dev.kvorum.operator.plan.ObservedState;
@@ -10,14 +11,13 @@ import io.fabric8.kubernetes.api.model.Condition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * The five conditions, from an observation and the outcome of its step. {@link SecurityConditions}
- * has two more.
+ * has two more, and {@link WarningConditions} adds the verdict of the nodes.
  *
  * <ul>
  *   <li>{@code Ready}: all desired nodes serve; Unknown if their pods are ready and can't be asked
@@ -40,18 +40,24 @@ final class Conditions {
   private final ObservedState seen;
   private final StepOutcome stepOutcome;
   private final ConditionMetadata conditionMetadata;
-  private final IntFunction<String> names;
+  private final Nodes nodes;
 
-  /**
-   * @param names of the nodes by ordinal, with their places
-   */
+  /** What the status knows of the nodes, by their ordinals, beside the planner's input. */
+  interface Nodes {
+    /** The node's name with its machine and zone, as far as they are known. */
+    String placedName(int ordinal);
+
+    /** Whether a scale-up has just added the node, so that the cluster doesn't miss it. */
+    boolean isOnItsWay(int ordinal);
+  }
+
   Conditions(
       DesiredState desiredState,
       ObservedState seen,
       StepOutcome stepOutcome,
       ConditionMetadata conditionMetadata,
-      IntFunction<String> names) {
-    this.names = names;
+      Nodes nodes) {
+    this.nodes = nodes;
     this.desiredState = desiredState;
     this.seen = seen;
     this.stepOutcome = stepOutcome;
@@ -96,10 +102,12 @@ final class Conditions {
   static long serving(DesiredState desiredState, ObservedState seen) {
     boolean coordinatorHeard = seen.cluster().filter(Cluster::coordinatorHeard).isPresent();
     return coordinatorHeard
-        ? IntStream.range(0, desiredState.nodes())
-            .filter(ordinal -> isReady(seen, ordinal) && !isUnreachable(seen, ordinal))
-            .count()
+        ? IntStream.range(0, desiredState.nodes()).filter(ordinal -> serves(seen, ordinal)).count()
         : 0;
+  }
+
+  static boolean serves(ObservedState seen, int ordinal) {
+    return isReady(seen, ordinal) && !isUnreachable(seen, ordinal);
   }
 
   private static long readyPods(DesiredState desiredState, ObservedState seen) {
@@ -122,9 +130,9 @@ final class Conditions {
 
   private Condition ready() {
     long serving = serving(desiredState, seen);
-    String nodes = "%d of %d nodes serve".formatted(serving, desiredState.nodes());
+    String count = "%d of %d nodes serve".formatted(serving, desiredState.nodes());
     if (serving >= desiredState.nodes()) {
-      return condition("Ready", true, "NodesServe", nodes);
+      return condition("Ready", true, "NodesServe", count);
     }
     String reason =
         stepOutcome.phase() == StepOutcome.Phase.WAITING
@@ -132,7 +140,7 @@ final class Conditions {
             ? stepOutcome.reason()
             : "NodesMissing";
     if (!seen.isServingUnknown()) {
-      return condition("Ready", false, reason, nodes + ": " + downOr(stepOutcome.message()));
+      return condition("Ready", false, reason, count + ": " + downOr(stepOutcome.message()));
     }
     long ready = readyPods(desiredState, seen);
     String message =
@@ -146,7 +154,8 @@ final class Conditions {
   /** While the others serve, the step may wait for something else than the nodes that are down. */
   private String downOr(String step) {
     return serving(desiredState, seen) > 0 && stepOutcome.phase() != StepOutcome.Phase.REFUSED
-        ? missing().orElse(step)
+        ? withDeadNodes(down().mapToObj(each -> describe(each, seen.whyNotServing(each))))
+            .orElse(step)
         : step;
   }
 
@@ -159,8 +168,16 @@ final class Conditions {
     return condition(PROGRESSING, !rests, stepOutcome.reason(), stepOutcome.message());
   }
 
+  /** Each new message is an Event, so it leaves out the stages through which a node starts. */
   private Condition degraded() {
-    Optional<String> missing = missing();
+    if (stepOutcome.reason().equals(Reason.QUORUM_LOST.word())) {
+      return condition(DEGRADED, true, stepOutcome.reason(), stepOutcome.message());
+    }
+    Optional<String> missing =
+        withDeadNodes(
+            down()
+                .filter(each -> !nodes.isOnItsWay(each))
+                .mapToObj(each -> describe(each, seen.trouble(each))));
     if (missing.isPresent()) {
       return condition(DEGRADED, true, Reason.NODE_DOWN.word(), missing.get());
     }
@@ -170,30 +187,32 @@ final class Conditions {
     return condition(DEGRADED, false, "NodesServe", "no node is missing");
   }
 
-  /** Names all nodes that should serve and don't. */
-  private Optional<String> missing() {
-    Stream<String> down =
-        IntStream.range(0, seen.statefulSetReplicas().orElse(0))
-            .boxed()
-            .flatMap(ordinal -> trouble(ordinal).map(why -> names.apply(ordinal) + why).stream());
+  /** Describes these nodes, and all that are dead. */
+  private Optional<String> withDeadNodes(Stream<String> down) {
+    // A dead node has no place: its pod may run a new node on another machine by now.
     Stream<String> dead =
         seen.cluster().map(Cluster::members).orElse(List.of()).stream()
             .filter(Member::dead)
             .map(
                 member ->
-                    "node %s of %s is dead".formatted(member.id(), names.apply(member.ordinal())));
+                    "node %s of %s is dead"
+                        .formatted(
+                            member.id(), ObjectNames.pod(desiredState.name(), member.ordinal())));
     return Optional.of(Stream.concat(down, dead).collect(Collectors.joining("; ")))
         .filter(all -> !all.isEmpty());
   }
 
-  private Optional<String> trouble(int ordinal) {
-    if (!isReady(seen, ordinal)) {
-      return Optional.of(
-          " doesn't serve" + seen.trouble(ordinal).map(why -> ": " + why).orElse(""));
-    }
-    return isUnreachable(seen, ordinal)
-        ? Optional.of(" can't be reached by the other nodes")
-        : Optional.empty();
+  /** The ordinals of the nodes that have to serve and don't. */
+  private IntStream down() {
+    return IntStream.range(0, seen.statefulSetReplicas().orElse(0))
+        .filter(ordinal -> !serves(seen, ordinal));
+  }
+
+  private String describe(int ordinal, Optional<String> why) {
+    return nodes.placedName(ordinal)
+        + (isReady(seen, ordinal)
+            ? " can't be reached by the other nodes"
+            : " doesn't serve" + why.map(text -> ": " + text).orElse(""));
   }
 
   /** False if the step was refused, or if some part of the spec can't be carried out. */

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Builds {@code status} from an observation and the outcome of its step. */
-final class StatusView {
+final class StatusView implements Conditions.Nodes {
 
   private static final KVClusterStatus NOTHING =
       new KVClusterStatus(
@@ -40,12 +40,14 @@ final class StatusView {
   private final KVCluster resource;
   private final DesiredState desiredState;
   private final Observation observation;
+  private final JoiningNodes joining;
   private final Map<String, String> names = new HashMap<>();
 
-  private StatusView(KVCluster resource, DesiredState desiredState, Observation observation) {
+  StatusView(KVCluster resource, DesiredState desiredState, Observation observation, Instant now) {
     this.resource = resource;
     this.desiredState = desiredState;
     this.observation = observation;
+    joining = new JoiningNodes(Optional.ofNullable(resource.getStatus()), observation, now);
     members()
         .forEach(
             member ->
@@ -61,7 +63,7 @@ final class StatusView {
       Optional<ReceiptView> receipt,
       BackupReport backups,
       Instant now) {
-    return new StatusView(security.cluster(), desiredState, security.observation())
+    return new StatusView(security.cluster(), desiredState, security.observation(), now)
         .whole(security, stepOutcome, receipt, backups, now);
   }
 
@@ -98,8 +100,7 @@ final class StatusView {
     ObservedState seen = observation.observed();
     ConditionMetadata metadata = ConditionMetadata.of(resource, now);
     List<Condition> conditions =
-        new ArrayList<>(
-            new Conditions(desiredState, seen, stepOutcome, metadata, this::placedName).all());
+        new ArrayList<>(new Conditions(desiredState, seen, stepOutcome, metadata, this).all());
     if (InitialRestore.isAwaited(resource, observation)) {
       conditions.replaceAll(each -> Conditions.whileRestoring(each, stepOutcome, metadata));
     }
@@ -115,7 +116,7 @@ final class StatusView {
         .ifPresent(copies -> conditions.replaceAll(copies::withProgress));
     return new KVClusterStatus(
         resource.getMetadata().getGeneration(),
-        conditions,
+        new WarningConditions(observation.warnings(), metadata).addTo(conditions),
         observation.pods().size(),
         selector(),
         observation.cluster().map(ClusterInfo::clusterId).orElse(null),
@@ -143,21 +144,32 @@ final class StatusView {
     return observation.observed().cluster().map(ObservedState.Cluster::members).orElse(List.of());
   }
 
-  /** A node's name with its machine and zone, as far as they are known. */
-  private String placedName(int ordinal) {
+  /** The zone is that of the pod's machine. A dead node of that ordinal may have been elsewhere. */
+  @Override
+  public String placedName(int ordinal) {
     Optional<String> machine =
         Optional.ofNullable(observation.pods().get(ordinal))
             .map(pod -> pod.getSpec().getNodeName());
     Optional<String> zone =
-        members().stream()
-            .filter(member -> member.ordinal() == ordinal)
+        observation
+            .cluster()
             .flatMap(
-                member ->
-                    ZoneStatus.zoneOf(member.id(), observation.cluster().orElseThrow()).stream())
-            .findFirst();
+                cluster ->
+                    machine.isPresent()
+                        ? cluster.topology().map(known -> known.machines().get(machine.get()))
+                        : members().stream()
+                            .filter(member -> member.ordinal() == ordinal)
+                            .flatMap(member -> ZoneStatus.zoneOf(member.id(), cluster).stream())
+                            .findFirst())
+            .filter(name -> !name.isEmpty());
     return ObjectNames.pod(desiredState.name(), ordinal)
         + machine.map(name -> " on " + name).orElse("")
         + zone.map(name -> " in zone " + name).orElse("");
+  }
+
+  @Override
+  public boolean isOnItsWay(int ordinal) {
+    return joining.isOnItsWay(ordinal);
   }
 
   private String selector() {
@@ -180,7 +192,7 @@ final class StatusView {
     return versions.isEmpty() ? null : String.join(", ", versions);
   }
 
-  private List<NodeView> nodes() {
+  List<NodeView> nodes() {
     List<NodeView> nodes = new ArrayList<>();
     var ordinals = new TreeSet<>(observation.pods().keySet());
     ordinals.addAll(observation.observed().creationFailures().keySet());
@@ -200,6 +212,7 @@ final class StatusView {
     String state =
         member
             .map(each -> (each.dead() ? "dead" : "member") + (each.draining() ? ", draining" : ""))
+            .map(text -> joining.contains(ordinal) ? text + JoiningNodes.MARK : text)
             .or(() -> status.map(StatusInfo::phase))
             .orElse("silent");
     boolean isUnknown = member.isEmpty() && observation.observed().isServingUnknown();

@@ -87,18 +87,7 @@ class PodFaultsTest {
     String lost = cluster.now().getStatus().nodes().get(1).id();
     try (Clients clients = Clients.begin(cluster, Clients.MANY, cluster.settings().perSecond())) {
       long begun = System.nanoTime();
-      var claims = cluster.client().persistentVolumeClaims().inNamespace(cluster.namespace());
-      String claim = claims.withName("data-kv-1").get().getMetadata().getUid();
-      claims.withName("data-kv-1").delete();
-      cluster.client().resource(cluster.pods().get(1)).withGracePeriod(0).delete();
-      cluster.await(
-          "the volume is another one",
-          _ ->
-              Optional.ofNullable(claims.withName("data-kv-1").get())
-                      .filter(now -> !now.getMetadata().getUid().equals(claim))
-                      .isPresent()
-                  ? Optional.empty()
-                  : Optional.of("it isn't there, or the old one"));
+      cluster.loseVolumes(List.of(1));
       cluster.await(
           "another node has taken the lost one's place",
           now ->

@@ -26,9 +26,11 @@ class ScaleTest {
     cluster.awaitSettled();
     try (Clients clients = Clients.begin(cluster, Clients.MANY, cluster.settings().perSecond())) {
       for (int round = 0; round < cluster.settings().rounds(); round++) {
+        List<String> warnings = cluster.warnings();
         cluster.change("{'replicas': 5}");
         Duration out = cluster.awaitSettled();
         assertEquals(5, members(cluster).size());
+        assertEquals(warnings, cluster.warnings());
         cluster.change("{'replicas': 3}");
         Duration in = cluster.awaitSettled();
         assertEquals(List.of("kv-0", "kv-1", "kv-2"), members(cluster));

@@ -171,6 +171,44 @@ final class TestCluster implements AutoCloseable {
         .toList();
   }
 
+  /**
+   * Deletes the claims of these nodes, kills their pods, and waits for their new, empty volumes.
+   */
+  void loseVolumes(List<Integer> nodes) {
+    var claims = client().persistentVolumeClaims().inNamespace(namespace);
+    var pods = client().pods().inNamespace(namespace);
+    List<String> lost =
+        nodes.stream()
+            .map(
+                node ->
+                    claims.withName(ObjectNames.claim(NAME, node)).require().getMetadata().getUid())
+            .toList();
+    nodes.forEach(node -> claims.withName(ObjectNames.claim(NAME, node)).delete());
+    nodes.forEach(node -> pods.withName(ObjectNames.pod(NAME, node)).withGracePeriod(0).delete());
+    for (int node : nodes) {
+      Await.found(
+          "node %d has another volume".formatted(node),
+          () ->
+              Optional.ofNullable(claims.withName(ObjectNames.claim(NAME, node)).get())
+                  .filter(claim -> !lost.contains(claim.getMetadata().getUid())));
+    }
+  }
+
+  /** The reason and message of each Event of the resource that has the type Warning. */
+  List<String> warnings() {
+    return client()
+        .v1()
+        .events()
+        .inNamespace(namespace)
+        .withField("involvedObject.uid", now().getMetadata().getUid())
+        .withField("type", "Warning")
+        .list()
+        .getItems()
+        .stream()
+        .map(event -> event.getReason() + ": " + event.getMessage())
+        .toList();
+  }
+
   /** The client port of a node, past the ingress. */
   static URI address(Pod pod) {
     return URI.create("http://" + pod.getStatus().getPodIP() + ":" + ObjectNames.CLIENT_PORT);

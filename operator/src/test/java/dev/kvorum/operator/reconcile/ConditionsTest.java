@@ -195,7 +195,17 @@ class ConditionsTest {
             seen,
             stepOutcome,
             new ConditionMetadata(7, before, now),
-            ordinal -> "kv-" + ordinal)
+            new Conditions.Nodes() {
+              @Override
+              public String placedName(int ordinal) {
+                return "kv-" + ordinal;
+              }
+
+              @Override
+              public boolean isOnItsWay(int ordinal) {
+                return false;
+              }
+            })
         .all();
   }
 

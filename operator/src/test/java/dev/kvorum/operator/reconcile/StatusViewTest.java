@@ -1,0 +1,141 @@
+package dev.kvorum.operator.reconcile;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.ClusterInfo;
+import dev.kvorum.operator.Samples;
+import dev.kvorum.operator.api.HasConditions;
+import dev.kvorum.operator.api.KVCluster;
+import dev.kvorum.operator.model.NodeSecurity;
+import dev.kvorum.operator.model.SecurityRollout;
+import dev.kvorum.operator.observe.ClusterResponse;
+import dev.kvorum.operator.observe.Observation;
+import dev.kvorum.operator.plan.ObservedState;
+import dev.kvorum.operator.plan.Reason;
+import dev.kvorum.operator.tls.CertificateState;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A cluster of one node gets a second one, {@code kv-1}. Each status builds on the last. */
+class StatusViewTest {
+  private static final Instant CREATED = Instant.parse("2026-01-01T12:00:00Z");
+  private static final String SOUND = "no node is missing";
+  private static final String DOWN = "kv-1 on node2 in zone zone2 doesn't serve";
+
+  private final KVCluster cluster = Samples.cluster("replicas: 2, replicationFactor: 1");
+  private final List<String> members = new ArrayList<>();
+  private final TreeMap<Integer, ObservedState.Pod> pods = new TreeMap<>();
+
+  @BeforeEach
+  void oneNodeServes() {
+    members.add("{id: a, ordinal: 0, zone: node1, state: member, reachable: true}");
+    pods.put(0, pod(true, Optional.empty()));
+    degradedAfter(0, 1);
+  }
+
+  @Test
+  void aNewNodeIsMissedOnlyOnceItHasServed() {
+    assertEquals(SOUND, degradedAfter(0, 2));
+    pods.put(1, pod(false, Optional.of("Unschedulable: unbound claims")));
+    assertEquals(SOUND, degradedAfter(1, 2));
+    pods.put(1, pod(false, Optional.empty()));
+    members.add("{id: b, ordinal: 1, zone: node2, state: member, reachable: true}");
+    assertEquals(SOUND, degradedAfter(100, 2));
+    assertEquals(SOUND, degradedAfter(102, 2));
+    assertEquals("1 of 2 nodes serve: " + DOWN + ": it waits", message("Ready"));
+    pods.put(1, pod(true, Optional.empty()));
+    assertEquals(SOUND, degradedAfter(104, 2));
+    assertEquals("member", cluster.getStatus().nodes().get(1).state());
+    pods.put(1, pod(false, Optional.empty()));
+    assertEquals(DOWN, degradedAfter(106, 2));
+  }
+
+  @Test
+  void aNewNodeThatDoesNotStartIsMissed() {
+    pods.put(1, pod(false, Optional.of("ErrImagePull")));
+    assertEquals(DOWN + ": ErrImagePull", degradedAfter(60, 2));
+    pods.put(1, pod(false, Optional.empty()));
+    assertEquals(SOUND, degradedAfter(299, 2));
+    assertEquals(DOWN, degradedAfter(300, 2));
+  }
+
+  @Test
+  void aPodHasTheZoneOfItsMachineAndNotThatOfTheNodeBeforeIt() {
+    members.add("{id: old, ordinal: 1, zone: node3, state: dead}");
+    pods.put(1, pod(false, Optional.empty()));
+    assertEquals(DOWN + "; node old of kv-1 is dead", degradedAfter(600, 2));
+  }
+
+  private String degradedAfter(int seconds, int replicas) {
+    NodeSecurity security = NodeSecurity.of(cluster);
+    cluster.setStatus(
+        StatusView.of(
+            new SecurityConditions(
+                cluster,
+                new SecurityRollout(security, List.of(), List.of(), Optional.empty()),
+                new CertificateState.Unused(),
+                observation(replicas)),
+            DesiredStates.of(cluster),
+            StepOutcome.waiting(Reason.NODE_DOWN, "kv-1 is not ready"),
+            Optional.empty(),
+            BackupReport.NONE,
+            CREATED.plusSeconds(seconds)));
+    return message("Degraded");
+  }
+
+  private String message(String type) {
+    return HasConditions.find(cluster.getStatus(), type).orElseThrow().getMessage();
+  }
+
+  private Observation observation(int replicas) {
+    String yaml =
+        """
+        clusterId: c
+        conductorHeard: true
+        nodes: %s
+        topology: {machines: {node1: zone1, node2: zone2, node3: zone3}}
+        """;
+    ClusterInfo info =
+        AdminJson.read(
+            Serialization.unmarshal(yaml.formatted(members), JsonNode.class), ClusterInfo.class);
+    var objects = new TreeMap<Integer, Pod>();
+    for (int ordinal : pods.keySet()) {
+      Pod pod = Samples.runningPod(cluster, "127.0.0.1");
+      pod.getMetadata().setCreationTimestamp(CREATED.toString());
+      pod.getSpec().setNodeName("node" + (ordinal + 1));
+      objects.put(ordinal, pod);
+    }
+    return new Observation(
+        new ObservedState(
+            Optional.empty(),
+            OptionalInt.of(replicas),
+            new TreeMap<>(),
+            pods,
+            Optional.of(ClusterResponse.cluster("kv", info))),
+        Optional.empty(),
+        Optional.empty(),
+        objects,
+        new TreeMap<>(),
+        new TreeMap<>(),
+        Optional.of(info),
+        Optional.empty(),
+        new TreeMap<>());
+  }
+
+  private static ObservedState.Pod pod(boolean isReady, Optional<String> trouble) {
+    var status =
+        new ObservedState.NodeStatus("b", false, Optional.of("c"), OptionalInt.empty(), "it waits");
+    return new ObservedState.Pod(
+        "a", trouble.isEmpty(), isReady, false, false, trouble, Optional.of(status));
+  }
+}

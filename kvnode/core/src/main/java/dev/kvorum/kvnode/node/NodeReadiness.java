@@ -6,18 +6,27 @@ import dev.kvorum.kvnode.kube.PodDiscovery;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeHealth;
+import dev.kvorum.kvnode.meta.ShardLoss;
 import dev.kvorum.kvnode.peer.PeerLanes;
+import dev.kvorum.kvnode.raft.HardState;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The phase of a node between start and stop, and what it waits for. Any thread. */
 final class NodeReadiness {
 
   /** A node of a new cluster that doesn't start must not keep the others from serving. */
   private static final long LEVEL_WAIT_NANOS = Duration.ofSeconds(10).toNanos();
+
+  private static final int SHARDS_NAMED_MAX = 10;
 
   private final NodeComponents core;
   private final NodeDisk disk;
@@ -57,7 +66,7 @@ final class NodeReadiness {
     if (disability().isPresent()) {
       return Phase.UNHEALTHY;
     }
-    if (!wasReady && core.knowsAllLeaders() && !waitsForFeatureLevel()) {
+    if (!wasReady && knowsLeaders() && !waitsForFeatureLevel()) {
       warmUp.begin();
       wasReady = true;
     }
@@ -65,6 +74,44 @@ final class NodeReadiness {
       return Phase.STARTING;
     }
     return warmUp.state() == WarmUpWindow.State.OPEN ? Phase.WARMING_UP : Phase.READY;
+  }
+
+  /**
+   * A lost shard elects no leader. If this node waited for one, it would get no requests for its
+   * other shards until somebody has recovered the lost one.
+   */
+  private boolean knowsLeaders() {
+    if (core.knowsAllLeaders()) {
+      return true;
+    }
+    List<Long> waiting = shardsWithoutLeader();
+    return !waiting.isEmpty() && lostShards().containsAll(waiting);
+  }
+
+  private List<Long> shardsWithoutLeader() {
+    NodeContext context = core.context();
+    return Stream.concat(
+            context.local().replicas().stream()
+                .filter(replica -> context.map().nodeOf(replica.id()).isPresent())
+                .filter(replica -> replica.leader() == HardState.NOBODY),
+            context.local().leaderlessReplicas().stream()
+                .filter(replica -> !replica.isOnlyMemberWithAllApplied()))
+        .map(RaftReplica::shard)
+        .sorted()
+        .toList();
+  }
+
+  /** A leaderless replica needs no other node to start, so it is always waited for. */
+  private List<Long> lostShards() {
+    NodeContext context = core.context();
+    return context.map().state().stream()
+        .flatMap(
+            state ->
+                new ShardLoss.Evidence(state, _ -> true, context.local().health()::of, _ -> false)
+                    .all().stream())
+        .filter(loss -> !context.map().isLeaderless(loss.keyspace().name()))
+        .flatMap(loss -> loss.ids().stream())
+        .toList();
   }
 
   /** If all disks hang, clients may still read here. */
@@ -114,13 +161,20 @@ final class NodeReadiness {
   }
 
   private String missing() {
-    return core.knowsAllLeaders() && core.levels().isPendingInNewCluster()
+    return knowsLeaders() && core.levels().isPendingInNewCluster()
         ? "waiting for the other nodes of the new cluster"
         : missingLeaders();
   }
 
   private String missingLeaders() {
-    return "waiting for leaders of its shards: a majority of their replicas must be running"
+    List<Long> shards = shardsWithoutLeader();
+    return "waiting for leaders of its shards %s%s: a majority of their replicas must be running"
+            .formatted(
+                shards.stream()
+                    .limit(SHARDS_NAMED_MAX)
+                    .map(String::valueOf)
+                    .collect(Collectors.joining(", ")),
+                shards.size() > SHARDS_NAMED_MAX ? ", …" : "")
         + lanes.otherClusterFound().or(this::otherRecord).map(why -> "; " + why).orElse("");
   }
 

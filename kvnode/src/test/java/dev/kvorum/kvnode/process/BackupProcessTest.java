@@ -184,6 +184,12 @@ class BackupProcessTest {
     }
     try (var cluster = start("new", 1)) {
       String id = kv(cluster, salvage(data)).split(" ", -1)[1];
+      String list = kv(cluster, ("backup list --in " + backups()).split(" "));
+      assertTrue(
+          list.matches("(?s).* default, thin \\(lacks shards with (50|75) % of the keys\\).*"),
+          list);
+      String json = kv(cluster, ("backup list --json --in " + backups()).split(" "));
+      assertTrue(json.contains("\"incomplete\":[\"thin\"]"), json);
       String restore = "backup restore " + id + " --in " + backups() + " --keyspace thin";
       assertFails(cluster, 3, "no backup has the hashes", restore.split(" "));
       String recorded = restore + " --record drill";

@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.TextTable;
 import dev.kvorum.kvnode.cli.status.StatusTables;
+import dev.kvorum.kvnode.meta.HashRange;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
@@ -207,7 +208,19 @@ final class BackupList implements Callable<Integer> {
   private static String keyspaces(Manifest manifest) {
     List<String> notPointInTime = manifest.notPointInTime();
     return manifest.keyspaceNames().stream()
-        .map(name -> notPointInTime.contains(name) ? name + " (not point-in-time)" : name)
+        .map(
+            name ->
+                notPointInTime.contains(name)
+                    ? name + " (not point-in-time)"
+                    : name + lack(manifest.contents(name)))
         .collect(Collectors.joining(", "));
+  }
+
+  private static String lack(Manifest.Contents contents) {
+    long hashes = contents.gaps().stream().mapToLong(HashRange::size).sum();
+    return hashes == 0
+        ? ""
+        : " (lacks shards with %d %% of the keys)"
+            .formatted(Math.ceilDiv(100 * hashes, HashRange.END));
   }
 }

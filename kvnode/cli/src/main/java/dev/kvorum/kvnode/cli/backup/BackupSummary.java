@@ -35,7 +35,7 @@ final class BackupSummary {
     String pause =
         String.format(Locale.ROOT, "; writes waited %.1f ms", manifest.pauseMicros() / 1000.0);
     out.println(
-        "%s %s is verified: %s of %s, %s%s%s%s%s"
+        "%s %s is verified: %s of %s, %s%s%s%s%s%s"
             .formatted(
                 manifest.kind(),
                 manifest.id(),
@@ -49,6 +49,9 @@ final class BackupSummary {
                 manifest.notPointInTime().isEmpty()
                     ? ""
                     : "; not point-in-time: " + String.join(", ", manifest.notPointInTime()),
+                manifest.incomplete().isEmpty()
+                    ? ""
+                    : "; lacks shards of: " + String.join(", ", manifest.incomplete()),
                 manifest.leftOut().isEmpty() ? "" : "; left out: " + leftOut(manifest)));
   }
 
@@ -77,6 +80,9 @@ final class BackupSummary {
     json.set("leftOut", Manifest.JSON.valueToTree(manifest.leftOut()));
     json.put("allKeyspaces", manifest.allKeyspaces());
     json.set("notPointInTime", Manifest.JSON.valueToTree(manifest.notPointInTime()));
+    if (manifest.isSalvage()) {
+      json.set("incomplete", Manifest.JSON.valueToTree(manifest.incomplete()));
+    }
     if (manifest.isIncrement()) {
       json.set("whole", Manifest.JSON.valueToTree(manifest.wholeKeyspaces()));
     }

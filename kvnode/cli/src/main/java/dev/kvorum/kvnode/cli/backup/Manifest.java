@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutShard;
+import dev.kvorum.kvnode.backup.HashRangeCoverage;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -85,6 +86,13 @@ record Manifest(
 
     long bytes() {
       return parts.stream().mapToLong(Part::bytes).sum();
+    }
+
+    /** The hashes that none of its shards has. */
+    List<HashRange> gaps() {
+      var coverage = new HashRangeCoverage();
+      keyspace.shards().forEach(shard -> coverage.claim(shard.range()));
+      return coverage.gaps();
     }
 
     boolean follows(Contents parent) {
@@ -172,6 +180,11 @@ record Manifest(
     return keyspaceNames().stream()
         .filter(name -> contents(name).keyspace().isLeaderless())
         .toList();
+  }
+
+  /** The keyspaces of which it lacks shards, as a salvaged disk may. */
+  List<String> incomplete() {
+    return keyspaceNames().stream().filter(name -> !contents(name).gaps().isEmpty()).toList();
   }
 
   /** Fails with the names that the backup has. */

@@ -80,6 +80,9 @@ record Restore(
     }
     if (destination.replaced().isPresent()) {
       err.println(
+          "stop the writers of keyspace %s: it acknowledges writes until it is replaced, and the new keyspace won't have them"
+              .formatted(destination.name()));
+      err.println(
           "locks that are held in keyspace %s are lost when it is replaced: a second command can take one while the first still runs"
               .formatted(destination.name()));
     }

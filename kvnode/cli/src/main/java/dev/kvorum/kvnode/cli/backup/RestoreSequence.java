@@ -65,6 +65,13 @@ record RestoreSequence(
   }
 
   private Restore.Result withRemark(Restore.Result result, KeyspaceList before) {
+    result
+        .replaced()
+        .map(
+            id ->
+                "the restored keyspace %s lacks all writes since the backup, also those made during the restore; only the former keyspace, with id %s, has them"
+                    .formatted(result.name(), id))
+        .ifPresent(report::warn);
     holder(before, result.name())
         .flatMap(holder -> KeyspaceHistory.remark(result.plan().keyspace(), holder))
         .ifPresent(report::warn);
@@ -194,7 +201,7 @@ record RestoreSequence(
     String advice =
         recorder.isPresent()
             ? "To replace a keyspace, name its id and that of the cluster."
-            : "--replace replaces a keyspace that was written; --as restores one under another name.";
+            : "--as keeps the keyspace, and restores the backup under another name; --replace replaces it, and drops the writes since the backup.";
     return new CommandFailedException(
         isFinal && recorder.isPresent() ? ExitCode.REFUSED : ExitCode.FAILED,
         "nothing was changed: " + why.substring(0, 1).toLowerCase(Locale.ROOT) + why.substring(1),

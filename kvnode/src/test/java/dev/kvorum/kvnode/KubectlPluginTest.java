@@ -18,6 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code bin/kubectl-kv}, with scripts in place of kubectl and of kv in the pod. */
 @Timeout(120)
@@ -223,16 +225,19 @@ class KubectlPluginTest {
     assertEquals("orders\n", noted("input"));
   }
 
-  @Test
-  void locksAreDroppedOnlyWhenTheFileIsOnThisMachine() throws Exception {
-    String[] words = "keyspaces recover orders --lost --yes --save-to saved".split(" ");
+  @ParameterizedTest
+  @ValueSource(strings = {"--lost", "--from-survivors"})
+  void locksAreDroppedOnlyWhenTheFileIsOnThisMachine(String way) throws Exception {
+    String[] words = ("keyspaces recover orders " + way + " --save-to saved --yes").split(" ");
     environment.put("CODE", "3");
     assertEquals(3, run(words).code());
     assertEquals("--step=SAVE", arguments().getLast());
     assertEquals(List.of(), names(home));
     environment.remove("CODE");
     assertEquals(0, run(words).code());
-    assertEquals("--step=FINISH", arguments().getLast());
+    assertEquals(
+        List.of("keyspaces", "recover", "orders", way, "--yes", "--save-to=-", "--step=FINISH"),
+        arguments());
     assertEquals(List.of("saved"), names(home));
     assertFails(3, "saved exists", words);
   }

@@ -56,7 +56,7 @@ final class KeyspaceDrop {
       dropped(
           resource,
           cluster,
-          "is gone already: 'kv keyspaces list' shows whether it can be restored");
+          "is gone already: 'kubectl kv keyspaces list' shows whether it can be restored");
       return;
     }
     if (!read.isSuccess()) {
@@ -82,7 +82,7 @@ final class KeyspaceDrop {
         cluster,
         keep.flatMap(DurationText::parse).filter(Duration::isZero).isPresent()
             ? "is deleted with its data"
-            : "is dropped: 'kv keyspaces undrop %s' restores it within %s"
+            : "is dropped: 'kubectl kv keyspaces undrop %s' restores it within %s"
                 .formatted(id, keep.orElse("7 days")));
   }
 

@@ -27,7 +27,7 @@ public final class PodState {
           "volume node affinity conflict|didn't match PersistentVolume's node affinity");
 
   private static final String BOUND_VOLUME_ADVICE =
-      " Its volume ties it to one machine or zone: uncordon that, or bring it back. To move a node, delete its claim and its pod";
+      " Its volume ties it to one machine or zone: uncordon that, or bring it back to keep its data. Only if the other nodes have a majority of each shard, delete its claim and its pod to move the node; 'kubectl kv status' shows that";
 
   private PodState() {}
 

@@ -110,7 +110,7 @@ final class FormationPlanner {
             each ->
                 new Step.Refuse(
                     Reason.RECORD_LOST,
-                    "%s has data of cluster %s, whose bootstrap record is lost: restore ConfigMap %s-bootstrap; or, if the data isn't needed, kubectl delete kv %s, then kubectl delete pvc -l kvorum.dev/cluster=%s, and apply it again"
+                    "%s has data of cluster %s, whose bootstrap record is lost: restore ConfigMap %s-bootstrap, or recreate it by docs/operate/troubleshooting.md#the-bootstrap-record-is-lost. Only if the data isn't needed, kubectl delete kv %s, then kubectl delete pvc -l kvorum.dev/cluster=%s, and apply it again"
                         .formatted(
                             desiredState.node(each.getKey()),
                             each.getValue().nodeStatus().orElseThrow().clusterId().orElseThrow(),
@@ -128,7 +128,7 @@ final class FormationPlanner {
       return Optional.of(
           new Step.Wait(
               Reason.VOLUMES_TERMINATING,
-              "the volume of %s is being deleted, and goes with its pod: kubectl delete pod %s"
+              "the volume of %s is being deleted, and goes with its pod. To keep its data, first give its PersistentVolume the reclaim policy Retain. Then kubectl delete pod %s"
                   .formatted(name, name)));
     }
     Optional<Pod> pod = Optional.ofNullable(seen.pods().get(ordinal));
@@ -149,7 +149,7 @@ final class FormationPlanner {
         former(desiredState, seen).map(each -> "data-" + desiredState.node(each)).toList();
     return claims.isEmpty()
         ? ""
-        : "; volumes above spec.replicas are checked too: if they aren't needed, kubectl delete"
+        : "; volumes above spec.replicas are checked too: to keep their data, let their pods run. Only if they aren't needed, kubectl delete"
             + " pvc "
             + String.join(" ", claims);
   }

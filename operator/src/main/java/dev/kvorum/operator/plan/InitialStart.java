@@ -52,7 +52,7 @@ final class InitialStart {
     if (2 * volumes < journal.nodes()) {
       return new Step.Refuse(
           Reason.DATA_GONE,
-          "a cluster of this name was formed before, and of its %d volumes %d are left: restore data-%s-0 and so on, or kubectl delete configmap %s-bootstrap to begin an empty one"
+          "a cluster of this name was formed before, and of its %d volumes %d are left: restore data-%s-0 and so on, or salvage those that are left or restore a backup by docs/operate/kubernetes-quorum-loss.md. Only if the data isn't needed, kubectl delete configmap %s-bootstrap to begin an empty cluster"
               .formatted(journal.nodes(), volumes, desiredState.name(), desiredState.name()));
     }
     return new Step.Scale(

@@ -135,9 +135,20 @@ final class PodRepair {
         ? Optional.of(
             new Step.Refuse(
                 Reason.QUORUM_LOST,
-                "%d of %d nodes have empty disks, although the cluster was formed: restore their volumes; to begin an empty cluster, delete this one, its volumes and ConfigMap %s-bootstrap"
-                    .formatted(empty, nodes, desiredState.name())))
+                "%d of %d nodes have empty disks, although the cluster was formed: %s. Delete no volume. If you can, restore the lost volumes; otherwise follow docs/operate/kubernetes-quorum-loss.md, which salvages the others or restores a backup"
+                    .formatted(empty, nodes, remainingData(desiredState, seen))))
         : Optional.empty();
+  }
+
+  private static String remainingData(DesiredState desiredState, ObservedState seen) {
+    List<String> claims =
+        seen.pods().entrySet().stream()
+            .filter(each -> each.getValue().hasJoinedCluster())
+            .map(each -> "data-" + desiredState.node(each.getKey()))
+            .toList();
+    return claims.isEmpty()
+        ? "no node that answers has data"
+        : "the data that is left is on " + String.join(", ", claims);
   }
 
   /** Whether the cluster never had a node with this ordinal, according to the nodes that answer. */
@@ -163,6 +174,6 @@ final class PodRepair {
             : pod.terminating()
                 ? "is being stopped"
                 : pod.running() ? "is not ready" : "does not run";
-    return state + seen.trouble(ordinal).map(why -> ": " + why).orElse("");
+    return state + seen.whyNotServing(ordinal).map(why -> ": " + why).orElse("");
   }
 }

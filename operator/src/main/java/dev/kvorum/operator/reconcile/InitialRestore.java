@@ -107,7 +107,7 @@ record InitialRestore(
     RestoreSource source = cluster.getSpec().restoreFrom();
     if (source == null) {
       return failure(
-          "the cluster was formed with spec.restoreFrom: set it again, or delete the cluster with its volumes and its bootstrap record");
+          "the cluster was formed with spec.restoreFrom: set it again to restore the backup. To begin without data, delete the cluster with its volumes and its bootstrap record");
     }
     BackupLocation target =
         Optional.ofNullable(source.target()).orElseGet(() -> cluster.getSpec().backup().target());

@@ -174,7 +174,9 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
 
   static String advice(Replacement ids) {
     String advice =
-        " To give up the data of these keyspaces, delete this KVRestore, and apply it with ";
+        " To keep the data of these keyspaces, restore each under another name, with spec.keyspace and spec.into."
+            + " Replacing them drops all writes since the backup, also those made while the restore runs, so stop the writers first."
+            + " To give up the data of these keyspaces, delete this KVRestore, and apply it with ";
     if (ids.keyspaces().size() > IDS_IN_MESSAGE_MAX) {
       return advice + "its status.replace as spec.replace; copy that first";
     }

@@ -51,7 +51,7 @@ record UserState(
     if (failure.isNotAvailable()) {
       return refused(
           "NotAvailable",
-          "users need nodes from 0.2.0 on, and kv upgrade finish: " + failure.why());
+          "users need nodes from 0.2.0 on, and 'kubectl kv upgrade finish': " + failure.why());
     }
     return failure.isRefusal()
         ? refused("Refused", failure.why())

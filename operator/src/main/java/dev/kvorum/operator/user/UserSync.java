@@ -58,7 +58,7 @@ final class UserSync {
     if (read.isSuccess() && wouldTakeOverUnasked(current)) {
       return UserState.refused(
           Reason.NAME_TAKEN.word(),
-          "the cluster has a user %1$s with tokens of its own: remove it by 'kv users remove %1$s', or apply a KVUser for it"
+          "the cluster has a user %1$s with tokens of its own: apply a KVUser for it, which keeps them, or remove it by 'kubectl kv users remove %1$s'"
               .formatted(desired.name()));
     }
     TokenPlan plan = TokenPlan.of(current, secret.tokenId());
@@ -101,7 +101,8 @@ final class UserSync {
         written.isNotAvailable()
             ? UserState.refused(
                 "NotAvailable",
-                "limits need nodes from 0.5.0 on, and kv upgrade finish: " + written.why())
+                "limits need nodes from 0.5.0 on, and 'kubectl kv upgrade finish': "
+                    + written.why())
             : UserState.of(written));
   }
 

@@ -110,7 +110,7 @@ class KeyspaceReconcilerTest {
     assertDeletionDrops();
     assertEquals(
         List.of(
-            "Normal: KVKeyspace orders was deleted, and keyspace orders is dropped: 'kv keyspaces undrop 1' restores it within 7 days"),
+            "Normal: KVKeyspace orders was deleted, and keyspace orders is dropped: 'kubectl kv keyspaces undrop 1' restores it within 7 days"),
         cluster.events("KeyspaceDropped"));
   }
 

@@ -133,7 +133,7 @@ public final class ClusterTables {
     for (ClusterInfo.Node node : cluster.nodes()) {
       if (node.diskFull().orElse(false)) {
         text.append(
-            "The disk of %s is full (%d of %d MiB are free): delete keys, enlarge its volume, or add a node%n"
+            "The disk of %s is full (%d of %d MiB are free): enlarge its volume, add a node, or delete keys%n"
                 .formatted(
                     names.of(node.id()),
                     node.diskFreeBytes().orElse(0L) >> 20,

@@ -121,19 +121,18 @@ public final class OutcomeResponses {
   private static final HttpResponse.Whole QUOTA_EXCEEDED =
       problem(
           ProblemType.QUOTA_EXCEEDED,
-          "Nothing was written. Reads and deletions go on: delete keys, or raise the quota by 'kv"
-              + " keyspaces set'. If the keyspace has a history, that counts too: shorten it.");
+          "Nothing was written. Reads and deletions go on: raise the quota, in the KVKeyspace if there is one, or else by 'kv keyspaces set'. Or delete keys. If the keyspace has a history, that counts too: shorten it.");
   private static final HttpResponse.Whole MEMORY_FULL =
       problem(
           ProblemType.MEMORY_FULL,
           "Nothing was written. Keyspaces with the engine memory have used up their share of a"
-              + " node's heap. Reads and deletions go on: delete keys, use an engine on disk, or give"
-              + " the nodes more memory. A dropped keyspace counts until 'kv keyspaces drop ID --keep 0h'.");
+              + " node's heap. Reads and deletions go on: give the nodes more memory, use an engine on"
+              + " disk, or delete keys. A dropped keyspace counts until 'kv keyspaces drop ID --keep 0h'.");
   private static final HttpResponse.Whole DISK_FULL =
       problem(
           ProblemType.DISK_FULL,
-          "Nothing was written. Reads and deletions go on: delete keys, or give the nodes larger"
-              + " volumes.");
+          "Nothing was written. Reads and deletions go on: give the nodes larger volumes, or delete"
+              + " keys.");
   private static final HttpResponse.Whole IDEMPOTENCY_TABLE_FULL =
       problem(
           ProblemType.IDEMPOTENCY_TABLE_FULL,

@@ -84,10 +84,27 @@ record ShardWarnings(Overview overview, Runbook runbook) {
             .filter(overview::isDown)
             .findFirst()
             .map(runbook::bringBack)
+            .map(
+                step ->
+                    shards.stream().anyMatch(ShardWarnings::isMetaWithoutLeader)
+                        ? withSalvage(step)
+                        : step)
             .orElseGet(() -> Step.of(advice));
     return Optional.of(
         new Warning(
             name, severity, text, Warnings.shardIds(shards), Warnings.nodeIds(nodes), next));
+  }
+
+  private static boolean isMetaWithoutLeader(OverviewShard shard) {
+    return shard.descriptor().isMeta() && shard.health() == Health.UNAVAILABLE;
+  }
+
+  /** A node with an empty disk can't join a cluster without a quorum, so it seems silent too. */
+  private static Step withSalvage(Step bringBack) {
+    return new Step(
+        "The cluster has no quorum. If most nodes have lost their disks, keep the other disks, and follow docs/operate/disaster-recovery.md. "
+            + bringBack.text(),
+        bringBack.command());
   }
 
   private Optional<Warning> stuckLocks() {

@@ -33,7 +33,7 @@ record SicknessWarnings(Overview overview, Runbook runbook) {
       return Optional.empty();
     }
     String advice =
-        "It joins as a new node as soon as the others have all its data. Check its disk. If it had the only replica of a shard, restore a backup. It reports that "
+        "It joins as a new node as soon as the others have all its data. Check its disk. If it had the only replica of a shard, keep its files, and see docs/operate/lost-shards.md. It reports that "
             + health.logDamage();
     return Optional.of(
         warning(
@@ -89,11 +89,11 @@ record SicknessWarnings(Overview overview, Runbook runbook) {
         overview.shards().stream().filter(each -> each.id() == damaged.shard()).toList();
     if (overview.nodesOf(shard, OverviewShard.Replica::isSilent).stream()
         .anyMatch(overview::isDown)) {
-      return "Start the other nodes, or restore a backup.";
+      return "Start the other nodes, or see docs/operate/lost-shards.md.";
     }
     return shard.stream().anyMatch(OverviewShard::isLeaderless)
         ? "Copy its keyspace to a new one with kv export --r one and kv import, or restore a backup."
-        : "Restore a backup.";
+        : "Keep them, and see docs/operate/lost-shards.md.";
   }
 
   private Step byHand(String why, OverviewNode node, DamagedReplica damaged) {
@@ -108,7 +108,9 @@ record SicknessWarnings(Overview overview, Runbook runbook) {
             why + " To rebuild a replica all the same:",
             runbook.kv(
                 "shards replace %d --node %s".formatted(damaged.shard(), Labels.id(node.id()))))
-        : Step.of(why + " With an empty disk the node gets all its data from the others.");
+        : Step.of(
+            why
+                + " Keep a copy of its disk. If each of its shards has other replicas, it gets all its data back on an empty disk.");
   }
 
   /** A Raft shard needs one sound replica for a repair, and a leaderless one a majority. */

@@ -65,7 +65,7 @@ final class Allowance {
   private HttpResponse refusal(String unit, long limit, long seconds) {
     return Problems.answer(
             ProblemType.RATE_LIMITED,
-            "Nothing was done. The %s of user %s are limited to %d a second on each node: send this request again in %d s. 'kv users limit' changes the limit."
+            "Nothing was done. The %s of user %s are limited to %d a second on each node: send this request again in %d s. If a KVUser manages the user, its spec.limits changes the limit; otherwise 'kv users limit' does."
                 .formatted(unit, user, limit, seconds))
         .with(HeaderValues.create(HeaderNames.RETRY_AFTER, seconds));
   }

@@ -76,6 +76,7 @@ class WarningsTest {
     assertEquals(
         "CRITICAL KvorumShardWithoutLeader [0, 1] [1, 3] 2 of 2 shards have no leader.",
         lines().getFirst());
+    assertTrue(warnings().all().getFirst().next().text().contains("disaster-recovery.md"));
   }
 
   @Test
@@ -242,7 +243,7 @@ class WarningsTest {
     List<String> steps = warnings().all().stream().map(each -> each.next().text()).toList();
 
     assertTrue(
-        steps.stream().anyMatch(step -> step.endsWith("Restore a backup. The damage: a bit")),
+        steps.stream().anyMatch(step -> step.endsWith("lost-shards.md. The damage: a bit")),
         steps::toString);
     assertTrue(steps.stream().noneMatch(step -> step.contains("Start")), steps::toString);
   }

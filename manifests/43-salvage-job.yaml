@@ -1,5 +1,6 @@
-# Makes a backup from the volume of the stopped node demo-0, when the cluster has lost its majority for good: docs/operate/kubernetes-restore.md. Change the
-# claim for the other nodes. It needs the Secret of 40-cluster-with-backups.yaml.
+# Makes a backup from the volume of a stopped node, when the cluster has lost its majority for good:
+# docs/operate/kubernetes-quorum-loss.md. Create it once for each claim that has data, with that claimName in the last lines. It needs the
+# Secret of 40-cluster-with-backups.yaml, or the serviceAccountName of your backups.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -7,13 +8,17 @@ metadata:
   labels:
     app.kubernetes.io/name: kvorum-backup
     app.kubernetes.io/instance: demo
+    kvorum.dev/salvage: demo
 spec:
   backoffLimit: 0
+  # Its pod keeps the claim from being deleted, also after it has ended. 'kubectl kv backup list' still has the id afterwards.
+  ttlSecondsAfterFinished: 3600
   template:
     metadata:
       labels:
         app.kubernetes.io/name: kvorum-backup
         app.kubernetes.io/instance: demo
+        kvorum.dev/salvage: demo
     spec:
       restartPolicy: Never
       automountServiceAccountToken: false

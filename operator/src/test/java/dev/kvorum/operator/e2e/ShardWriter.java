@@ -13,9 +13,12 @@ import dev.kvorum.chaos.run.Load;
 import dev.kvorum.operator.Time;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 
 /** Writes new keys to one shard, ten a second, and measures the longest time without a success. */
@@ -31,11 +34,12 @@ final class ShardWriter {
   private final String prefix;
   private final Client client;
   private final Thread thread;
-  private final List<String> acknowledged = new CopyOnWriteArrayList<>();
+  private final Map<String, Instant> acknowledged = new ConcurrentHashMap<>();
   private volatile boolean isStopped;
   private volatile long longestGapNanos;
 
-  private ShardWriter(List<URI> nodes, String hashTag) {
+  private ShardWriter(
+      List<URI> nodes, Optional<String> host, ClusterCredentials credentials, String hashTag) {
     prefix = "{%s}/%d/".formatted(hashTag, System.currentTimeMillis());
     var load =
         new Load(
@@ -46,9 +50,9 @@ final class ShardWriter {
             TIMEOUT,
             Load.Naming.NEVER,
             prefix,
-            Optional.empty(),
+            host,
             Load.DEFAULT_KEYSPACE,
-            ClusterCredentials.NONE);
+            credentials);
     client =
         new Client(
             1, load, hashTag.hashCode(), new Recorder(), new ClientErrors(), new CountDownLatch(1));
@@ -57,7 +61,28 @@ final class ShardWriter {
 
   /** Starts one for each shard of a cluster that was created with four. */
   static List<ShardWriter> start(List<URI> nodes) {
-    List<ShardWriter> writers = HASH_TAGS.stream().map(tag -> new ShardWriter(nodes, tag)).toList();
+    return start(nodes, Optional.empty(), ClusterCredentials.NONE);
+  }
+
+  /** The same through the ingress, so that the writers outlast the pods. */
+  static List<ShardWriter> start(TestCluster cluster, ClusterCredentials credentials) {
+    return start(List.of(cluster.settings().ingress()), Optional.of(cluster.host()), credentials);
+  }
+
+  /** Waits until each of these writers has ten more acknowledged writes than now. */
+  static void awaitWrites(List<ShardWriter> writers) {
+    for (ShardWriter writer : writers) {
+      int wanted = writer.acknowledged() + 10;
+      Await.found(
+          writer.prefix + " takes writes",
+          () -> Optional.of(writer.acknowledged()).filter(count -> count >= wanted));
+    }
+  }
+
+  private static List<ShardWriter> start(
+      List<URI> nodes, Optional<String> host, ClusterCredentials credentials) {
+    List<ShardWriter> writers =
+        HASH_TAGS.stream().map(tag -> new ShardWriter(nodes, host, credentials, tag)).toList();
     writers.forEach(writer -> writer.thread.start());
     return writers;
   }
@@ -70,7 +95,7 @@ final class ShardWriter {
       long now = System.nanoTime();
       longestGapNanos = Math.max(longestGapNanos, now - last);
       if (output instanceof Output.Created) {
-        acknowledged.add(key);
+        acknowledged.put(key, Instant.now());
         last = now;
       }
       Time.pass(PAUSE);
@@ -92,7 +117,26 @@ final class ShardWriter {
 
   /** Reads each key whose write was acknowledged. Call it after {@link #stop}. */
   void assertNothingLost() {
-    for (String key : acknowledged) {
+    assertThere(acknowledged.keySet());
+  }
+
+  /** The same without the writes that were acknowledged in this time. Returns the keys read. */
+  int assertNothingLostExcept(Instant from, Instant to) {
+    List<String> keys =
+        acknowledged.entrySet().stream()
+            .filter(each -> each.getValue().isBefore(from) || each.getValue().isAfter(to))
+            .map(Map.Entry::getKey)
+            .toList();
+    assertThere(keys);
+    return keys.size();
+  }
+
+  boolean hasWrittenSince(Instant time) {
+    return acknowledged.values().stream().anyMatch(time::isBefore);
+  }
+
+  private void assertThere(Collection<String> keys) {
+    for (String key : keys) {
       Output read =
           Await.found(
               key + " is read",

@@ -22,7 +22,8 @@ record Terminal(TestCluster cluster, Path scratch, Map<String, String> variables
       %3$s
       """;
 
-  void paste(String lines) throws IOException, InterruptedException {
+  /** Returns what the commands print. */
+  String paste(String lines) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("env"));
     variables.forEach((name, value) -> command.add(name + "=" + value));
     String script =
@@ -31,6 +32,6 @@ record Terminal(TestCluster cluster, Path scratch, Map<String, String> variables
             cluster.namespace(),
             lines.replaceAll("\\bdemo\\b", TestCluster.NAME));
     command.addAll(List.of("bash", "-euo", "pipefail", "-c", script));
-    Command.run(command);
+    return Command.run(command);
   }
 }

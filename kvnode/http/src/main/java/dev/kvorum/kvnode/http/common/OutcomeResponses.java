@@ -220,8 +220,8 @@ public final class OutcomeResponses {
     }
     String detail =
         ("Nothing was written. The keyspace's history keeps overwritten and deleted values for %s,"
-                + " and they count towards the quota. Shorten it by 'kv keyspaces set %s --history"
-                + " TIME', or raise --quota. Reads and deletions go on.")
+                + " and they count towards the quota. Raise the quota, or shorten the history by 'kv"
+                + " keyspaces set %s --history TIME' or in the KVKeyspace. Reads and deletions go on.")
             .formatted(
                 DurationText.of(Duration.ofMillis(settings.historyMillis())), keyspace.name());
     return new HttpResponse.Whole(

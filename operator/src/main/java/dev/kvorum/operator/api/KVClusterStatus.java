@@ -17,7 +17,7 @@ public record KVClusterStatus(
     @JsonPropertyDescription("The generation of the spec that this status is about.")
         Long observedGeneration,
     @JsonPropertyDescription(
-            "Ready, Progressing, Degraded, Accepted, DisruptionAllowed, ReplicasEqual, Secured, with TLS CertificatesValid, and with backups BackedUp.")
+            "Ready, Progressing, Degraded, Accepted, DisruptionAllowed, ReplicasEqual, Secured, with TLS CertificatesValid, with backups BackedUp, and Warning while the nodes have one.")
         List<Condition> conditions,
     @JsonPropertyDescription("Pods that are there.") @StatusReplicas Integer replicas,
     @JsonPropertyDescription("For the scale subresource: which pods are the cluster's.")
@@ -50,7 +50,7 @@ public record KVClusterStatus(
   /**
    * A node.
    *
-   * @param state by the cluster: member, draining or dead; otherwise by the node itself:
+   * @param state by the cluster: member, draining, joining or dead; otherwise by the node itself:
    *     waiting-to-join
    */
   @JsonIgnoreProperties(ignoreUnknown = true)

@@ -7,6 +7,9 @@ import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What to restore. Absent members are null. Its values become arguments of a pod that has an
@@ -85,9 +88,10 @@ public record KVRestoreSpec(
 
   static final String KEYSPACE = "^[a-z][a-z0-9-]*$";
 
-  public static KVRestoreSpec ofAllKeyspaces(String cluster, String backup, BackupLocation target) {
+  public static KVRestoreSpec ofAllKeyspaces(
+      String cluster, String backup, BackupLocation target, Salvage salvage) {
     return new KVRestoreSpec(
-        cluster, backup, null, target, null, null, null, null, null, null, null);
+        cluster, backup, null, target, null, null, null, salvage, null, null, null);
   }
 
   /** Keyspaces of one cluster, by ids that are never used again. */
@@ -126,5 +130,14 @@ public record KVRestoreSpec(
           @Pattern("^" + BACKUP_ID + "(, ?" + BACKUP_ID + ")*$")
           String otherBackups,
       @JsonPropertyDescription("Restore the other keys if some shards are on none of the volumes.")
-          Boolean incomplete) {}
+          Boolean incomplete) {
+
+    /** The ids of a backup and of the other volumes' backups, sorted. */
+    public static List<String> allBackups(String backup, @Nullable Salvage salvage) {
+      Stream<String> others =
+          Optional.ofNullable(salvage).map(Salvage::otherBackups).stream()
+              .flatMap(ids -> Stream.of(ids.split(", ?")));
+      return Stream.concat(Stream.of(backup), others).distinct().sorted().toList();
+    }
+  }
 }

@@ -6,6 +6,7 @@ import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
+import java.util.List;
 
 /** The backup that a new cluster begins with. Absent members are null. */
 @ValidationRule(
@@ -17,6 +18,9 @@ import io.fabric8.generator.annotation.ValidationRule;
 @ValidationRule(
     value = "!has(self.before) || self.backup == 'latest'",
     message = "restoreFrom takes either the id of a backup or a time in before")
+@ValidationRule(
+    value = "!has(self.salvage) || self.backup != 'latest'",
+    message = "restoreFrom.salvage needs the id of a backup")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record RestoreSource(
     @JsonPropertyDescription(
@@ -33,10 +37,17 @@ public record RestoreSource(
         @Pattern("^[0-9a-f][-0-9a-f]*$")
         String clusterId,
     @JsonPropertyDescription("Where the backup is; without: spec.backup.target.")
-        BackupLocation target) {
+        BackupLocation target,
+    @JsonPropertyDescription("If backup was salvaged from one of several volumes.")
+        KVRestoreSpec.Salvage salvage) {
   public static final String LATEST = "latest";
 
   public RestoreSource {
     backup = backup == null ? LATEST : backup;
+  }
+
+  /** The ids of the backup and of the other salvaged volumes, sorted. */
+  public List<String> backups() {
+    return KVRestoreSpec.Salvage.allBackups(backup, salvage);
   }
 }

@@ -6,8 +6,10 @@ import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.Storage.Retention;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.UUID;
 
 /**
  * The bootstrap record: creating this ConfigMap forms the cluster. Its data never changes, and like
@@ -59,7 +61,7 @@ public final class BootstrapRecordObject {
   private static String json(KVCluster cluster, SortedMap<Integer, Founder> founders) {
     ObjectNode json = JSON.createObjectNode();
     json.put("format", FORMAT);
-    json.put("clusterId", cluster.getMetadata().getUid());
+    json.put("clusterId", clusterId(cluster, founders).toString());
     var nodes = json.putArray("nodes");
     founders.forEach(
         (ordinal, founder) ->
@@ -75,5 +77,15 @@ public final class BootstrapRecordObject {
       json.put("awaitedRestore", ObjectNames.initialRestore(cluster.getMetadata().getName()));
     }
     return json.toString();
+  }
+
+  /**
+   * One resource forms a second cluster after the loss of its quorum. With the id of the first, the
+   * second would admit the old disks, and its increments would build on the old backups.
+   */
+  private static UUID clusterId(KVCluster cluster, SortedMap<Integer, Founder> founders) {
+    String origin =
+        cluster.getMetadata().getUid() + founders.values().stream().map(Founder::node).toList();
+    return UUID.nameUUIDFromBytes(origin.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -235,6 +235,10 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
     if (stepOutcome.phase() != StepOutcome.Phase.REFUSED) { // a refused step has its Event
       ResourceProblems.warnOfNew(eventPublisher, cluster, status);
     }
+    new WarningConditions(observation.warnings(), ConditionMetadata.of(cluster, Instant.now()))
+        .newFindings()
+        .forEach(
+            each -> eventPublisher.publish(cluster, Level.WARNING, each.reason(), each.message()));
     statusWriter.write(cluster, status);
     return UpdateControl.<KVCluster>noUpdate().rescheduleAfter(nextDelay(stepOutcome));
   }

@@ -30,10 +30,12 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out {@code spec.restoreFrom} for a cluster that was formed with it: chooses the backup
@@ -124,8 +126,20 @@ record InitialRestore(
     }
     var wanted =
         KVRestoreSpec.ofAllKeyspaces(
-            cluster.getMetadata().getName(), backup.get(), source.target());
+            cluster.getMetadata().getName(),
+            backup.get(),
+            source.target(),
+            salvage(source, backup.get()));
     return restore.map(found -> follow(found, wanted)).orElseGet(() -> create(wanted));
+  }
+
+  private static KVRestoreSpec.@Nullable Salvage salvage(RestoreSource source, String chosen) {
+    if (source.salvage() == null || !source.backups().contains(chosen)) {
+      return null;
+    }
+    List<String> others = source.backups().stream().filter(id -> !id.equals(chosen)).toList();
+    return new KVRestoreSpec.Salvage(
+        others.isEmpty() ? null : String.join(",", others), source.salvage().incomplete());
   }
 
   /** What the choice of the backup depends on. */
@@ -133,7 +147,7 @@ record InitialRestore(
     return String.join(
         " ",
         Stream.of(
-                source.backup(),
+                String.join(",", source.backups()),
                 source.before(),
                 source.clusterId(),
                 target.url(),
@@ -144,7 +158,8 @@ record InitialRestore(
 
   private StepOutcome choose(RestoreSource source, BackupLocation target) {
     if (!source.backup().equals(RestoreSource.LATEST)) {
-      return keep(source.backup(), text(source, target));
+      // The cluster records a restore of several salvaged volumes by the lowest id.
+      return keep(source.backups().getFirst(), text(source, target));
     }
     Optional<String> missing =
         new LocationCheck(client).missing(cluster.getMetadata().getNamespace(), target);

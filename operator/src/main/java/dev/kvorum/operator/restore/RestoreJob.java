@@ -17,7 +17,6 @@ import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -63,15 +62,8 @@ record RestoreJob(KVRestore restore, KVCluster cluster, BackupLocation target) {
 
   /** Those of the backup and of other salvaged volumes. */
   private static List<String> backupIds(KVRestore restore) {
-    Stream<String> others =
-        Optional.ofNullable(restore.getSpec().salvage())
-            .map(KVRestoreSpec.Salvage::otherBackups)
-            .stream()
-            .flatMap(ids -> Stream.of(ids.split(", ?")));
-    return Stream.concat(Stream.of(restore.getSpec().backup()), others)
-        .distinct()
-        .sorted()
-        .toList();
+    return KVRestoreSpec.Salvage.allBackups(
+        restore.getSpec().backup(), restore.getSpec().salvage());
   }
 
   KVUser user() {

@@ -58,7 +58,11 @@ class ReconcilerLiveTest {
       ConfigMap record = liveCluster.record();
       assertTrue(record.getImmutable());
       assertEquals(List.of(), record.getMetadata().getOwnerReferences());
-      assertTrue(record.getData().get("cluster.json").contains(cluster.getMetadata().getUid()));
+      assertTrue(
+          record
+              .getData()
+              .get("cluster.json")
+              .contains(liveCluster.kv().get().getStatus().clusterId()));
       assertTrue(
           liveCluster
               .objects(PersistentVolumeClaim.class)

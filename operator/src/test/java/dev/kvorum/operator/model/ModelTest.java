@@ -139,7 +139,7 @@ class ModelTest {
     founders.put(1, new BootstrapRecordObject.Founder("7", "10.0.0.2:7080"));
     var record = BootstrapRecordObject.of(cluster("plain"), founders);
     assertEquals(
-        "{\"format\":1,\"clusterId\":\"0f6f5c2e-0000-4000-8000-000000000001\",\"nodes\":["
+        "{\"format\":1,\"clusterId\":\"a0a923d6-1574-3349-8fda-e3bf2658848a\",\"nodes\":["
             + "{\"ordinal\":0,\"id\":\"17446744073709551615\",\"address\":\"10.0.0.1:7080\"},"
             + "{\"ordinal\":1,\"id\":\"7\",\"address\":\"10.0.0.2:7080\"}],"
             + "\"shards\":4,\"replicationFactor\":3,\"engine\":\"rocksdb\"}",

@@ -48,7 +48,7 @@ final class ReliefPlanner {
     if (candidates.isEmpty() && !shards.isEmpty()) {
       cluster.addBlocked(
           why
-              + ", and no node can take one of its replicas: delete keys, enlarge its volume, or add a node in its zone");
+              + ", and no node can take one of its replicas: enlarge its volume, add a node in its zone, or delete keys");
     }
     return candidates.stream()
         .filter(candidate -> cluster.hasRoomToReceive(candidate.to()))

@@ -44,7 +44,7 @@ final class SnapshotRoom {
       if (!hasWarned) {
         LOG.log(
             System.Logger.Level.WARNING,
-            "shard %d: a snapshot of %d MiB waits for disk space; delete keys, free space or grow the volume"
+            "shard %d: a snapshot of %d MiB waits for disk space; grow the volume, free space or delete keys"
                 .formatted(options.shard(), total >> 20));
       }
     }

@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
  * The parts of a node between its ports and its disk, and the order in which they start. Production
@@ -192,14 +193,21 @@ public final class NodeComponents {
             });
   }
 
-  /** Whether each Raft replica here knows its leader, and each leaderless one has its whole log. */
-  public boolean knowsAllLeaders() {
-    return node.local().replicas().stream()
-            .filter(
-                replica -> node.map().nodeOf(replica.id()).isPresent()) // a removed one hears none
-            .noneMatch(replica -> replica.leader() == HardState.NOBODY)
-        && node.local().leaderlessReplicas().stream()
-            .allMatch(RaftReplica::isOnlyMemberWithAllApplied);
+  /**
+   * The shards whose Raft replica here knows no leader, or whose leaderless one replays its log.
+   */
+  public List<Long> shardsWithoutLeader() {
+    return Stream.concat(
+            node.local().replicas().stream()
+                .filter(
+                    replica ->
+                        node.map().nodeOf(replica.id()).isPresent()) // a removed one hears none
+                .filter(replica -> replica.leader() == HardState.NOBODY),
+            node.local().leaderlessReplicas().stream()
+                .filter(replica -> !replica.isOnlyMemberWithAllApplied()))
+        .map(RaftReplica::shard)
+        .sorted()
+        .toList();
   }
 
   /**

@@ -8,8 +8,6 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.ShardLoss;
 import dev.kvorum.kvnode.peer.PeerLanes;
-import dev.kvorum.kvnode.raft.HardState;
-import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
 import java.time.Duration;
@@ -18,7 +16,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The phase of a node between start and stop, and what it waits for. Any thread. */
 final class NodeReadiness {
@@ -81,24 +78,8 @@ final class NodeReadiness {
    * other shards until somebody has recovered the lost one.
    */
   private boolean knowsLeaders() {
-    if (core.knowsAllLeaders()) {
-      return true;
-    }
-    List<Long> waiting = shardsWithoutLeader();
-    return !waiting.isEmpty() && lostShards().containsAll(waiting);
-  }
-
-  private List<Long> shardsWithoutLeader() {
-    NodeContext context = core.context();
-    return Stream.concat(
-            context.local().replicas().stream()
-                .filter(replica -> context.map().nodeOf(replica.id()).isPresent())
-                .filter(replica -> replica.leader() == HardState.NOBODY),
-            context.local().leaderlessReplicas().stream()
-                .filter(replica -> !replica.isOnlyMemberWithAllApplied()))
-        .map(RaftReplica::shard)
-        .sorted()
-        .toList();
+    List<Long> waiting = core.shardsWithoutLeader();
+    return waiting.isEmpty() || lostShards().containsAll(waiting);
   }
 
   /** A leaderless replica needs no other node to start, so it is always waited for. */
@@ -167,7 +148,7 @@ final class NodeReadiness {
   }
 
   private String missingLeaders() {
-    List<Long> shards = shardsWithoutLeader();
+    List<Long> shards = core.shardsWithoutLeader();
     return "waiting for leaders of its shards %s%s: a majority of their replicas must be running"
             .formatted(
                 shards.stream()

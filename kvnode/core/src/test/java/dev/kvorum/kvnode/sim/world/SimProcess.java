@@ -206,7 +206,7 @@ final class SimProcess implements SimPlatform.Host {
   }
 
   boolean knowsAllLeaders() {
-    return core.knowsAllLeaders();
+    return core.shardsWithoutLeader().isEmpty();
   }
 
   Optional<ClusterState> map() {

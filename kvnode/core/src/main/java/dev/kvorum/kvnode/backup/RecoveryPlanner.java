@@ -39,13 +39,17 @@ record RecoveryPlanner(CutRequestSender calls) {
   }
 
   private Map<Long, FillReport> fills(ClusterState state, ShardLoss loss) {
+    long usableNodes = state.nodes().stream().filter(node -> node.state().isUsable()).count();
+    int replicas = loss.keyspace().replicationFactor();
     Map<Long, FillReport> reports = new HashMap<>();
     List<Long> replaced = new ArrayList<>();
     List<CutRequestSender.Call> asked = new ArrayList<>();
     for (ShardLoss.Lost lost : loss.shards()) {
       ShardDescriptor shard = lost.shard();
-      if (LossCommand.Found.isDue(state, shard)) {
-        reports.put(shard.id(), new FillReport(0, "its successor needs enough nodes with room"));
+      if (LossCommand.Found.isDue(state, shard) && usableNodes < replicas) {
+        reports.put(
+            shard.id(),
+            new FillReport(0, "it needs %d nodes that take replicas".formatted(replicas)));
       }
       for (ShardDescriptor successor : state.withSameRange(shard).stream().toList()) {
         for (long node : successor.nodes()) {

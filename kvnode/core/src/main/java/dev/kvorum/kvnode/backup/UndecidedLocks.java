@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -24,7 +25,7 @@ import java.util.stream.Collectors;
 /**
  * Finds the prepared writes whose outcome nobody knows after the loss of shards (safety rule D6).
  * These are the locks of serving shards whose home is fenced, and all locks of the chosen
- * survivors, unless their home, or its survivor, has the decision.
+ * survivors, unless their home has the decision, or its survivor has the commit.
  */
 record UndecidedLocks(
     NodeContext node, CutRequestSender calls, ClusterState state, Keyspace keyspace) {
@@ -63,14 +64,21 @@ record UndecidedLocks(
         all.next());
   }
 
-  private Set<AttemptId> decidedAt(ShardDescriptor home, List<AttemptId> attempts) {
+  /**
+   * The abort of a survivor proves nothing: a deposed leader may have logged it, while the lost
+   * replicas have committed the attempt.
+   */
+  private List<AttemptId> decidedAt(ShardDescriptor home, List<AttemptId> attempts) {
     return ask(
             home,
             new CutRequest.ForRecovery(new RecoveryRequest.AskLeader(home.id(), attempts)),
             source -> new RecoveryRequest.AskSurvivor(source, attempts),
             CutReply.Decisions.class)
-        .map(decisions -> decisions.tickets().keySet())
-        .orElse(Set.of());
+        .stream()
+        .flatMap(decisions -> decisions.tickets().entrySet().stream())
+        .filter(each -> !home.phase().isFenced() || each.getValue().size() > 0)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /** Empty for a fenced shard that goes on without a survivor. */

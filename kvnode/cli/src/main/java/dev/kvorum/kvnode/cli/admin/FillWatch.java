@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -24,14 +23,16 @@ final class FillWatch {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final String ADVICE =
-      "It goes on by itself. The same command shows how far it is, and waits again.";
+      "It goes on by itself. 'kv status' shows what it waits for, and the same command waits again.";
 
   private final AdminClient client;
   private final LossInfo loss;
   private final ProgressPoller poller;
 
-  /** The bytes that each shard has got, also those that serve by now. */
+  /** The most bytes that each shard was seen with: one that is about to serve reports none. */
   private final Map<String, Long> doneBytes = new HashMap<>();
+
+  private final Map<String, Long> totalBytes = new HashMap<>();
 
   private final long begunNanos = System.nanoTime();
   private OptionalLong bytesAtBegin = OptionalLong.empty();
@@ -61,11 +62,12 @@ final class FillWatch {
     Set<String> obstacles = new TreeSet<>();
     for (SurvivorInfo.Part part : unfinished) {
       SurvivorInfo.Fill fill = part.fill().orElseThrow(() -> stalled(part));
-      if (!Objects.equals(doneBytes.put(part.shard(), fill.doneBytes()), fill.doneBytes())) {
+      if (fill.doneBytes() > doneBytes.getOrDefault(part.shard(), 0L)) {
         poller.restartClock();
       }
+      long done = doneBytes.merge(part.shard(), fill.doneBytes(), Math::max);
       long bytes = part.source().map(SurvivorInfo.Source::bytes).orElse(0L);
-      leftBytes += Math.max(0, bytes - fill.doneBytes());
+      leftBytes += Math.max(0, totalBytes.merge(part.shard(), bytes, Math::max) - done);
       fill.obstacle().ifPresent(why -> obstacles.add("  a shard waits: " + why + "\n"));
     }
     poller.print(
@@ -78,7 +80,7 @@ final class FillWatch {
   }
 
   private String progress(long leftBytes) {
-    long done = doneBytes.values().stream().mapToLong(Long::longValue).sum();
+    long done = totalBytes.values().stream().mapToLong(Long::longValue).sum() - leftBytes;
     if (bytesAtBegin.isEmpty()) {
       bytesAtBegin = OptionalLong.of(done);
     }

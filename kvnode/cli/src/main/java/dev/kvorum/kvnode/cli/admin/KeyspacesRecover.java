@@ -68,9 +68,10 @@ final class KeyspacesRecover implements Callable<Integer> {
     if (obstacle.isPresent()) {
       LossText text = lost.text();
       commandEnvironment.err().print(text.lossesWithSurvivors());
-      throw LostShards.refusal(
-          obstacle.get(),
-          lost.info().needsDecision() ? text.waysOut() : "The recovery goes on by itself.");
+      throw lost.info().needsDecision()
+          ? LostShards.refusal(obstacle.get(), text.waysOut())
+          : new CommandFailedException(
+              ExitCode.FAILED, "the new shards don't serve yet", "The recovery goes on by itself.");
     }
     if (usesSurvivors && hasLosses) {
       new SurvivorRecovery(client, lost, options, isConfirmed, commandEnvironment).run();

@@ -109,6 +109,10 @@ record LossText(LossInfo loss, Optional<SurvivorInfo> survivors) {
     String name = ShellWord.quoted(loss.name());
     String lost = " --lost" + giveUpOptions();
     List<String> lines = new ArrayList<>();
+    if (loss.nodes().stream().anyMatch(LossInfo.Node::mayReturn)) {
+      lines.add(
+          "If the silent nodes can come back with their disks, start them: that loses nothing.");
+    }
     if (loss.closed()) {
       lines.add(
           "It is being dropped or replaced. To keep it, first run: kv keyspaces undrop "
@@ -119,7 +123,8 @@ record LossText(LossInfo loss, Optional<SurvivorInfo> survivors) {
         "To replace all keys by a backup: kv backup restore ID --in PLACE --keyspace "
             + name
             + " --replace"
-            + lost);
+            + lost
+            + " (on Kubernetes, use a KVRestore as the page below says)");
     if (!name.equals(ClusterState.DEFAULT_KEYSPACE)) {
       lines.add("To drop the keyspace: kv keyspaces drop " + name + lost);
     }

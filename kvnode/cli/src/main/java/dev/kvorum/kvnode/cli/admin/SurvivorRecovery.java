@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.cli.admin;
 
 import dev.kvorum.client.admin.AdminBodies;
 import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.client.admin.LossInfo;
 import dev.kvorum.client.admin.SurvivorInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
@@ -54,6 +55,10 @@ record SurvivorRecovery(
     }
     commandEnvironment.err().print(SurvivorText.RISKS);
     lost.checkMayFence();
+    lost.info().nodes().stream()
+        .filter(LossInfo.Node::mayReturn)
+        .forEach(
+            node -> commandEnvironment.err().println(node.name() + " will be given up for good."));
     if (!isConfirmed) {
       lost.confirm();
     }

@@ -108,19 +108,19 @@ class SurvivorRulesTest {
   }
 
   /**
-   * The coordinator dies with the majority, at each step of the transaction. One node is away
-   * before, so the survivor has all that its shard has committed.
+   * The second shard is the home. The coordinator dies with a majority, at each step of the
+   * transaction. One node is away before, so the survivor has all that its shard has committed.
    */
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
-  void ruleD7_aTransactionIsAppliedWholeOrSaved(int home) {
+  void ruleD7_aTransactionIsAppliedWholeOrSaved(int lostShard) {
     Set<String> outcomes = new TreeSet<>();
     for (int steps = 0; !outcomes.contains("acknowledged"); steps += 4) {
       try (var cluster = cluster(2, EngineKind.MEMORY)) {
-        List<SimNode> lost = lost(cluster);
+        List<SimNode> lost = nodesOf(cluster, lostShard, false);
         cluster.kill(lost.getLast());
         cluster.pass(2_000);
-        List<String> keys = List.of(keyIn(home, "txn-pair"), keyIn(1 - home, "txn-pair"));
+        List<String> keys = List.of(keyIn(0, "txn-pair"), keyIn(1, "txn-pair"));
         var both =
             new Transaction(
                 keys.stream().<Transaction.Op>map(key -> Commands.put(key, "v")).toList(),
@@ -237,19 +237,20 @@ class SurvivorRulesTest {
   }
 
   private static SimNode survivor(DirectedCluster cluster) {
-    return nodesOfFirstShard(cluster, true).getFirst();
+    return nodesOf(cluster, 0, true).getFirst();
   }
 
   private static List<SimNode> lost(DirectedCluster cluster) {
-    List<SimNode> lost = nodesOfFirstShard(cluster, false);
+    List<SimNode> lost = nodesOf(cluster, 0, false);
     assertEquals(2, lost.size(), "the replicas are spread");
     return lost;
   }
 
-  private static List<SimNode> nodesOfFirstShard(DirectedCluster cluster, boolean hasSecond) {
+  /** The nodes of one of two shards that have a replica of the other one too, or that have none. */
+  private static List<SimNode> nodesOf(DirectedCluster cluster, int shard, boolean hasBoth) {
     return cluster.nodes().stream()
-        .filter(node -> cluster.isPlaced(cluster.shard(), node))
-        .filter(node -> cluster.isPlaced(cluster.shards().getLast().id(), node) == hasSecond)
+        .filter(node -> cluster.isPlaced(cluster.shards().get(shard).id(), node))
+        .filter(node -> cluster.isPlaced(cluster.shards().get(1 - shard).id(), node) == hasBoth)
         .toList();
   }
 

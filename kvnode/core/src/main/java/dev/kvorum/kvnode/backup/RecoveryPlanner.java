@@ -20,7 +20,9 @@ record RecoveryPlanner(CutRequestSender calls) {
   RecoveryPlan plan(ClusterState state, ShardLoss loss) {
     List<Long> silent = loss.silentNodes().stream().map(NodeInfo::id).toList();
     List<Survivor> survivors = new ArrayList<>(state.recoveries().survivorsOf(loss.keyspace()));
-    survivors.addAll(Survivor.leftBy(state, loss.keyspace(), loss.ids(), silent));
+    List<Long> toFence =
+        loss.fence(0).shards().stream().map(LossCommand.ShardEpoch::shard).toList();
+    survivors.addAll(Survivor.leftBy(state, loss.keyspace(), toFence, silent));
     List<CutReply> replies =
         calls.send(
             survivors.stream()

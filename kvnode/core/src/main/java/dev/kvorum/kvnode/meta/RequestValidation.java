@@ -72,8 +72,9 @@ public final class RequestValidation {
       return refuseAsConflict(
           "that is %s, and it takes replicas: drain it first".formatted(label(state, node)));
     }
-    if (refusalForSurvivor(state, node).isPresent()) {
-      return refusalForSurvivor(state, node);
+    Optional<RequestRefusal> forSurvivor = refusalForSurvivor(state, node);
+    if (forSurvivor.isPresent()) {
+      return forSurvivor;
     }
     if (!state.isEmpty(node) && removeLost(state, node).isEmpty()) {
       return refuseAsConflict(
@@ -93,9 +94,6 @@ public final class RequestValidation {
     if (!state.node(node).get().state().isDead()) {
       return refuseAsConflict("it answers, or did a moment ago: to empty it, drain it");
     }
-    if (refusalForSurvivor(state, node).isPresent()) {
-      return refusalForSurvivor(state, node);
-    }
     var byMapAlone = new ShardLoss.Evidence(state, _ -> true, _ -> NodeHealth.SOUND, _ -> false);
     Optional<ShardDescriptor> lost =
         dataShards(state)
@@ -107,7 +105,7 @@ public final class RequestValidation {
     }
     long held = state.shards().stream().filter(shard -> shard.memberOn(node).isPresent()).count();
     return held == 0
-        ? Optional.empty()
+        ? refusalForSurvivor(state, node)
         : refuseAsConflict(
             "%d of its replicas are not replaced yet: wait, or add a node that takes them"
                 .formatted(held));

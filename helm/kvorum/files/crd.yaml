@@ -1044,6 +1044,22 @@ spec:
                     minLength: 8
                     pattern: "^[0-9a-f][-0-9a-f]*$"
                     type: "string"
+                  salvage:
+                    description: "Set this if backup was salvaged from one of several\
+                      \ volumes."
+                    properties:
+                      incomplete:
+                        description: "Restore the other keys if some shards are on\
+                          \ none of the volumes."
+                        type: "boolean"
+                      otherBackups:
+                        description: "The ids of the other volumes' backups, with\
+                          \ commas. Each shard comes from the volume with the newest\
+                          \ log."
+                        maxLength: 512
+                        pattern: "^[0-9]{8}T[0-9]{6}Z-[0-9a-f]{4}(, ?[0-9]{8}T[0-9]{6}Z-[0-9a-f]{4})*$"
+                        type: "string"
+                    type: "object"
                   target:
                     description: "Where the backup is; without: spec.backup.target."
                     properties:
@@ -1097,6 +1113,8 @@ spec:
                 - message: "restoreFrom takes either the id of a backup or a time\
                     \ in before"
                   rule: "!has(self.before) || self.backup == 'latest'"
+                - message: "restoreFrom.salvage needs the id of a backup"
+                  rule: "!has(self.salvage) || self.backup != 'latest'"
               service:
                 description: "The clients' Service."
                 properties:
@@ -1470,8 +1488,8 @@ spec:
                 type: "string"
               conditions:
                 description: "Ready, Progressing, Degraded, Accepted, DisruptionAllowed,\
-                  \ ReplicasEqual, Secured, with TLS CertificatesValid, and with backups\
-                  \ BackedUp."
+                  \ ReplicasEqual, Secured, with TLS CertificatesValid, with backups\
+                  \ BackedUp, and Warning while the nodes have one."
                 items:
                   properties:
                     lastTransitionTime:

@@ -57,7 +57,9 @@ import io.fabric8.kubernetes.model.annotation.Version;
 @ValidationRule(
     value =
         "self.metadata.name.size() <= 52 &&"
-            + " self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",
+            + " self.metadata.name.matches('"
+            + KVCluster.NAME
+            + "')",
     message =
         "metadata.name must be of at most 52 lower-case letters, digits and dashes, a letter first:"
             + " pods and Services are called after it")

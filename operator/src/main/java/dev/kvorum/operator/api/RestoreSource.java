@@ -38,7 +38,7 @@ public record RestoreSource(
         String clusterId,
     @JsonPropertyDescription("Where the backup is; without: spec.backup.target.")
         BackupLocation target,
-    @JsonPropertyDescription("If backup was salvaged from one of several volumes.")
+    @JsonPropertyDescription("Set this if backup was salvaged from one of several volumes.")
         KVRestoreSpec.Salvage salvage) {
   public static final String LATEST = "latest";
 

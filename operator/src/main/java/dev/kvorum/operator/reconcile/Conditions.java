@@ -33,6 +33,7 @@ final class Conditions {
   /** The reason for {@code Degraded} when the cluster's state can't be read. */
   static final String OBSERVATION_FAILED = "LookFailed";
 
+  static final String UNREADABLE_STATE = "the cluster's state can't be read: ";
   static final String PROGRESSING = "Progressing";
   private static final String DEGRADED = "Degraded";
 
@@ -69,8 +70,7 @@ final class Conditions {
     List<Condition> conditions = new ArrayList<>(conditionMetadata.before());
     conditions.removeIf(each -> each.getType().equals(DEGRADED));
     conditions.add(
-        conditionMetadata.condition(
-            DEGRADED, true, OBSERVATION_FAILED, "the cluster's state can't be read: " + why));
+        conditionMetadata.condition(DEGRADED, true, OBSERVATION_FAILED, UNREADABLE_STATE + why));
     return conditions;
   }
 

@@ -26,10 +26,7 @@ final class UnobservedStatus {
         JSON.convertValue(StatusView.ofFailedObservation(cluster, why, now), ObjectNode.class);
     Condition ready =
         ConditionMetadata.of(cluster, now)
-            .unknown(
-                "Ready",
-                Conditions.OBSERVATION_FAILED,
-                "the cluster's state can't be read: " + why);
+            .unknown("Ready", Conditions.OBSERVATION_FAILED, Conditions.UNREADABLE_STATE + why);
     return with(status, cluster, List.of(ready));
   }
 

@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
  * @param cluster the {@code /admin/cluster} of the node with the most recent view
  * @param contact the admin port of that node, to which changes are sent
  * @param unverified why TLS with a node that runs has failed
- * @param warnings those of {@code kv status}, from the contact; empty if it was asked in vain
+ * @param warnings those of {@code kv status}, from the contact; absent if the nodes should run, and
+ *     none has answered the request for them
  */
 public record Observation(
     ObservedState observed,

@@ -126,6 +126,9 @@ public final class Observer {
     SortedMap<Integer, ClusterInfo> clusters =
         NodePoll.of(admin, joined, AdminRoutes.CLUSTER.of()).answers();
     Optional<Integer> best = best(clusters);
+    boolean shouldAnswer = record.isPresent() && !cluster.getSpec().hibernate();
+    Optional<List<NodeWarning>> warningsWithoutContact =
+        shouldAnswer ? Optional.empty() : Optional.of(List.of());
     ObservedState observedState =
         new ObservedState(
             journal,
@@ -146,7 +149,7 @@ public final class Observer {
         best.map(running::get),
         unverified,
         best.isEmpty()
-            ? Optional.of(List.of())
+            ? warningsWithoutContact
             : warnings.read(
                 best.map(running::get).orElseThrow(), best.map(clusters::get).orElseThrow()));
   }

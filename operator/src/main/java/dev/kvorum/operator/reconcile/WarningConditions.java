@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -18,12 +19,14 @@ import java.util.stream.Collectors;
  * {@link WarningRule}. No step reads these conditions, so a lost shard holds up no restore, user,
  * keyspace or backup.
  *
- * @param warnings the worst first; empty if the node that was asked didn't answer
+ * @param warnings the worst first; absent if no node has answered
  */
 record WarningConditions(Optional<List<NodeWarning>> warnings, ConditionMetadata metadata) {
   private static final String WARNING = "Warning";
   private static final String PREFIX = "Kvorum";
   private static final String SHARD_LOST = reason(WarningRule.SHARD_LOST);
+
+  private static final Pattern SHOWN_NAME = Pattern.compile("\\((" + PREFIX + "\\w+)\\)");
 
   /** Of the warnings with one name, such as one for each node. */
   private static final int SHOWN_MAX = 3;
@@ -37,21 +40,19 @@ record WarningConditions(Optional<List<NodeWarning>> warnings, ConditionMetadata
 
   /** Returns the operator's own conditions as the warnings change them, and {@code Warning}. */
   List<Condition> addTo(List<Condition> own) {
-    List<Finding> findings = findings();
+    List<Finding> findings = warnings.isPresent() ? findings() : lastVerdict().stream().toList();
     List<Condition> all = new ArrayList<>(own);
-    all.replaceAll(
-        each -> warnings.isPresent() ? changed(each, findings) : unlessWarnedBefore(each));
+    all.replaceAll(each -> changed(each, findings));
     if (warnings.isEmpty()) {
       all.add(
-          before(WARNING)
-              .filter(each -> each.getStatus().equals("True"))
+          before(WARNING, "True")
               .map(this::renewed)
               .orElseGet(
                   () ->
                       metadata.unknown(
                           WARNING,
                           "NotAnswered",
-                          "the node that was asked for warnings is silent")));
+                          "no node has answered the request for its warnings")));
     } else if (!findings.isEmpty()) {
       all.add(metadata.condition(WARNING, true, findings.getFirst().reason(), messages(findings)));
     }
@@ -60,7 +61,24 @@ record WarningConditions(Optional<List<NodeWarning>> warnings, ConditionMetadata
 
   /** The findings that the last status didn't have. Each gets an Event. */
   List<Finding> newFindings() {
-    return findings().stream().filter(each -> !wasShown(each.reason())).toList();
+    return findings().stream()
+        .filter(
+            each ->
+                !wasShown(each.reason())
+                    || each.reason().equals(SHARD_LOST) && hasAnotherKeyspaceLostShards())
+        .toList();
+  }
+
+  /**
+   * The command of each warning names its keyspace, and stays while the count in its text changes.
+   */
+  private boolean hasAnotherKeyspaceLostShards() {
+    return warnings.orElse(List.of()).stream()
+        .map(NodeWarning::reported)
+        .filter(each -> each.name().equals(WarningRule.SHARD_LOST))
+        .limit(SHOWN_MAX)
+        .flatMap(each -> each.command().stream())
+        .anyMatch(command -> !lastMessage().contains("'" + command + "'"));
   }
 
   /** A warning that is shown stays shown, though a restarted operator doesn't know its age. */
@@ -81,7 +99,8 @@ record WarningConditions(Optional<List<NodeWarning>> warnings, ConditionMetadata
     byReason.forEach(
         (reason, same) ->
             findings.add(
-                reason.equals(SHARD_LOST) ? 0 : findings.size(), // it causes other warnings
+                // A lost shard comes first: other warnings, as of a missing leader, follow from it.
+                reason.equals(SHARD_LOST) ? 0 : findings.size(),
                 new Finding(
                     reason,
                     same.stream().map(WarningConditions::effect).max(Enum::compareTo).orElseThrow(),
@@ -98,8 +117,8 @@ record WarningConditions(Optional<List<NodeWarning>> warnings, ConditionMetadata
 
   private Condition changed(Condition own, List<Finding> findings) {
     return switch (own.getType()) {
-      case "Ready" -> troubled(own, false, from(Effect.NOT_READY, findings));
-      case "Degraded" -> troubled(own, true, from(Effect.DEGRADED, findings));
+      case "Ready" -> withFindings(own, false, withEffectAtLeast(Effect.NOT_READY, findings));
+      case "Degraded" -> withFindings(own, true, withEffectAtLeast(Effect.DEGRADED, findings));
       case Conditions.PROGRESSING ->
           findings.stream()
               .filter(each -> each.reason().equals(SHARD_LOST))
@@ -117,7 +136,7 @@ record WarningConditions(Optional<List<NodeWarning>> warnings, ConditionMetadata
    *
    * @param status that means trouble in this condition
    */
-  private Condition troubled(Condition own, boolean status, List<Finding> findings) {
+  private Condition withFindings(Condition own, boolean status, List<Finding> findings) {
     if (findings.isEmpty()) {
       return own;
     }
@@ -134,13 +153,31 @@ record WarningConditions(Optional<List<NodeWarning>> warnings, ConditionMetadata
         : own;
   }
 
-  /** One answer that is missing must not make a cluster with a lost shard ready. */
-  private Condition unlessWarnedBefore(Condition own) {
-    return before(own.getType())
-        .filter(each -> wasShown(each.getReason()))
-        .filter(_ -> !own.getReason().equals(Reason.QUORUM_LOST.word()))
-        .map(this::renewed)
-        .orElse(own);
+  /**
+   * The worst finding of the last status, which stands while no node answers. It comes from {@code
+   * Warning}, because another trouble may have replaced the reason of {@code Ready} meanwhile.
+   */
+  private Optional<Finding> lastVerdict() {
+    return SHOWN_NAME
+        .matcher(lastMessage())
+        .results()
+        .map(found -> found.group(1))
+        .map(name -> new Finding(reason(name), lastEffect(name), lastMessage()))
+        .reduce((worst, next) -> next.effect().compareTo(worst.effect()) > 0 ? next : worst);
+  }
+
+  /**
+   * The name doesn't tell whether the keyspace was dropped, or how severe an unknown warning was.
+   * So a condition that the warning has left untouched stays so.
+   */
+  private Effect lastEffect(String name) {
+    if (before("Degraded", "False").isPresent()) {
+      return Effect.WARNING;
+    }
+    Effect byRule = WarningRule.named(name).map(WarningRule::effect).orElse(Effect.DEGRADED);
+    return byRule == Effect.NOT_READY && before("Ready", "True").isPresent()
+        ? Effect.DEGRADED
+        : byRule;
   }
 
   private Condition renewed(Condition last) {
@@ -149,16 +186,20 @@ record WarningConditions(Optional<List<NodeWarning>> warnings, ConditionMetadata
   }
 
   private boolean wasShown(String reason) {
-    return before(WARNING)
-        .filter(each -> each.getMessage().contains("(" + PREFIX + reason + ")"))
-        .isPresent();
+    return lastMessage().contains("(" + PREFIX + reason + ")");
   }
 
-  private Optional<Condition> before(String type) {
-    return metadata.before().stream().filter(each -> each.getType().equals(type)).findFirst();
+  private String lastMessage() {
+    return before(WARNING, "True").map(Condition::getMessage).orElse("");
   }
 
-  private static List<Finding> from(Effect least, List<Finding> findings) {
+  private Optional<Condition> before(String type, String status) {
+    return metadata.before().stream()
+        .filter(each -> each.getType().equals(type) && each.getStatus().equals(status))
+        .findFirst();
+  }
+
+  private static List<Finding> withEffectAtLeast(Effect least, List<Finding> findings) {
     return findings.stream().filter(each -> each.effect().compareTo(least) >= 0).toList();
   }
 
@@ -180,6 +221,10 @@ record WarningConditions(Optional<List<NodeWarning>> warnings, ConditionMetadata
             : "");
   }
 
+  /**
+   * The message of {@code Warning} is the operator's only memory of what it has shown. Later
+   * reconciliations search it for the name in parentheses and for the command in quotes.
+   */
   private static String message(WarningList.Warning warning) {
     return "%s (%s) %s%s"
         .formatted(

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The tables of the manual say what each warning does, and this test holds the operator to them.
@@ -158,6 +159,53 @@ class WarningConditionsTest {
     List<Condition> lost = last;
     observe(Optional.empty());
     assertEquals(lost, last);
+    assertEquals(List.of(), events);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"LookFailed", "InvalidSpec", "NodesMissing", "ClusterUnreachable"})
+  void aMissingAnswerKeepsALostShardAfterAnotherReasonHasReplacedIt(String other) {
+    observe(warning("KvorumDiskSlow", "warning", LONG), LOST);
+    last =
+        Stream.concat(
+                own(other, other).stream(),
+                last.stream().filter(each -> each.getType().equals("Warning")))
+            .toList();
+    observe(Optional.empty());
+    assertTrue(text("Ready").startsWith("False ShardLost " + LOST_TEXT), text("Ready"));
+    assertEquals("not `Ready`, `Degraded`, `Warning`", troubles());
+  }
+
+  @Test
+  void aMissingAnswerMakesNoVerdictWorse() {
+    for (NodeWarning mild :
+        List.of(
+            new NodeWarning(LOST.reported(), LONG, true), warning("KvorumNew", "warning", LONG))) {
+      observe(mild);
+      List<Condition> answered = last;
+      observe(Optional.empty());
+      assertEquals(answered, last);
+    }
+  }
+
+  @Test
+  void aSecondKeyspaceThatLosesShardsGetsOneEvent() {
+    var second =
+        new NodeWarning(
+            new WarningList.Warning(
+                "KvorumShardLost",
+                "critical",
+                "Text.",
+                List.of(),
+                List.of(),
+                "Look:",
+                Optional.of("kubectl kv keyspaces recover orders")),
+            Duration.ZERO,
+            false);
+    observe(LOST);
+    observe(LOST, second);
+    assertEquals(List.of("ShardLost"), events);
+    observe(LOST, second);
     assertEquals(List.of(), events);
   }
 

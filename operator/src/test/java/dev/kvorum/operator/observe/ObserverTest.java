@@ -1,0 +1,30 @@
+package dev.kvorum.operator.observe;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.kvorum.operator.Samples;
+import dev.kvorum.operator.api.KVCluster;
+import dev.kvorum.operator.model.BootstrapRecordObject;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+@EnableKubernetesMockClient(https = false, crud = true)
+class ObserverTest {
+  KubernetesClient client;
+
+  @Test
+  void warningsAreUnknownOnlyWhileAFormedClusterIsAwakeAndSilent() {
+    var observer = new Observer(client, new NodeAdminClient(), new ExpansionRefusals(() -> 0));
+    KVCluster awake = Samples.cluster("");
+    assertEquals(Optional.of(List.of()), observer.observe(awake).warnings());
+
+    client.resource(BootstrapRecordObject.of(awake, new TreeMap<>())).create();
+    assertEquals(Optional.empty(), observer.observe(awake).warnings());
+    assertEquals(
+        Optional.of(List.of()), observer.observe(Samples.cluster("hibernate: true")).warnings());
+  }
+}

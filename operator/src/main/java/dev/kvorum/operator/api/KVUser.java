@@ -42,6 +42,11 @@ public final class KVUser extends KvorumResource<KVUserSpec, KVUserStatus> imple
     return name == null ? getMetadata().getName() : name;
   }
 
+  /** Whether the limits can't be read, though all the rest of the spec can. */
+  public boolean lacksOnlyLimits() {
+    return lacksOnly("limits");
+  }
+
   @Override
   @JsonPropertyDescription("The user's cluster and rights.")
   public KVUserSpec getSpec() {

@@ -39,10 +39,16 @@ public abstract class KvorumResource<P, S> extends CustomResource<P, S> {
 
   /**
    * Names the fields that can't be used. If there are any, the spec is incomplete and must not be
-   * carried out: without {@code backup}, for example, the operator would end the backups.
+   * carried out as it is: without {@code backup}, for example, the operator would end the backups.
    */
   public Optional<String> specProblem() {
     return specProblems.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", specProblems));
+  }
+
+  /** Whether this member of the spec is left out, and no other one is. */
+  boolean lacksOnly(String member) {
+    return !specProblems.isEmpty()
+        && specProblems.stream().allMatch(each -> each.matches("(?s)spec\\." + member + "\\b.*"));
   }
 
   @JsonSetter("spec")

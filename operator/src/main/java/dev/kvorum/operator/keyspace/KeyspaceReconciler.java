@@ -84,11 +84,7 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
         why ->
             ClusterResources.current(client, cached)
                 .ifPresent(
-                    keyspace ->
-                        status(
-                            keyspace,
-                            KeyspaceState.waiting(ResourceProblems.RECONCILE_FAILED, why),
-                            List.of())));
+                    keyspace -> status(keyspace, KeyspaceState.failed(keyspace, why), List.of())));
   }
 
   private UpdateControl<KVKeyspace> reconcileCurrent(

@@ -1,10 +1,12 @@
 package dev.kvorum.operator.keyspace;
 
 import dev.kvorum.client.admin.KeyspaceInfo;
+import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVKeyspaceStatus;
 import dev.kvorum.operator.observe.AdminResponse;
 import dev.kvorum.operator.reconcile.ConditionMetadata;
+import dev.kvorum.operator.reconcile.ResourceProblems;
 import io.fabric8.kubernetes.api.model.Condition;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,6 +37,13 @@ record KeyspaceState(
 
   static KeyspaceState waiting(String reason, String message) {
     return new KeyspaceState(true, false, reason, message, Optional.empty());
+  }
+
+  /** The state after an exception, which doesn't make a refused resource accepted. */
+  static KeyspaceState failed(KVKeyspace resource, String why) {
+    return HasConditions.refusal(resource.getStatus()).isPresent()
+        ? refused(ResourceProblems.RECONCILE_FAILED, why)
+        : waiting(ResourceProblems.RECONCILE_FAILED, why);
   }
 
   static KeyspaceState of(AdminResponse<KeyspaceInfo> response) {

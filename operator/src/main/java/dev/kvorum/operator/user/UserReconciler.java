@@ -83,6 +83,9 @@ public final class UserReconciler implements Reconciler<KVUser> {
       PrimaryUpdateAndCacheUtils.removeFinalizer(context, FINALIZER);
       return UpdateControl.noUpdate();
     }
+    if (user.lacksOnlyLimits() && user.hasFinalizer(FINALIZER) && older.isEmpty()) {
+      return status(user, syncWithoutLimits(user, context));
+    }
     return status(
         user,
         user.specProblem()
@@ -99,9 +102,7 @@ public final class UserReconciler implements Reconciler<KVUser> {
         e,
         why ->
             ClusterResources.current(client, cached)
-                .ifPresent(
-                    user ->
-                        status(user, UserState.waiting(ResourceProblems.RECONCILE_FAILED, why))));
+                .ifPresent(user -> status(user, UserState.failed(user, why))));
   }
 
   private UpdateControl<KVUser> status(KVUser user, UserState state) {
@@ -115,6 +116,17 @@ public final class UserReconciler implements Reconciler<KVUser> {
     return UserState.refused(
         Reason.NAME_TAKEN.word(),
         "KVUser %s is older and of the same user".formatted(older.getMetadata().getName()));
+  }
+
+  /**
+   * Unreadable limits must not keep a right from being withdrawn, or a token from being replaced.
+   */
+  private UserState syncWithoutLimits(KVUser user, Context<KVUser> context) {
+    UserState rest = observe(user, context);
+    return UserState.refused(
+        ResourceProblems.INVALID_SPEC,
+        "%s. The limits stay as they are. As for the rights and the token: %s"
+            .formatted(user.specProblem().orElseThrow(), rest.message()));
   }
 
   private UserState observe(KVUser user, Context<KVUser> context) {

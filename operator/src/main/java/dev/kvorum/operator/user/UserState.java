@@ -1,11 +1,13 @@
 package dev.kvorum.operator.user;
 
 import dev.kvorum.client.admin.AccessChange;
+import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.api.KVUserStatus;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.observe.AdminResponse;
 import dev.kvorum.operator.reconcile.ConditionMetadata;
+import dev.kvorum.operator.reconcile.ResourceProblems;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +46,13 @@ record UserState(
 
   static UserState waiting(String reason, String message) {
     return new UserState(true, reason, message, Optional.empty(), List.of());
+  }
+
+  /** The state after an exception, which doesn't make a refused resource accepted. */
+  static UserState failed(KVUser resource, String why) {
+    return HasConditions.refusal(resource.getStatus()).isPresent()
+        ? refused(ResourceProblems.RECONCILE_FAILED, why)
+        : waiting(ResourceProblems.RECONCILE_FAILED, why);
   }
 
   /** The state after a node's answer that is no success. */

@@ -64,7 +64,7 @@ final class UserSync {
     TokenPlan plan = TokenPlan.of(current, secret.tokenId());
     if (read.isSuccess()
         && desired.isMetBy(current)
-        && desired.hasLimitsOf(current)
+        && leavesLimitsOf(current)
         && plan.changesNothing()
         && UserState.silentNodes(user).isEmpty()) {
       onAccepted.run();
@@ -86,9 +86,14 @@ final class UserSync {
     return state.tokenId().isEmpty() ? state : failure.orElse(state);
   }
 
+  /** Limits that can't be read are absent from the spec, which must not lift the user's limits. */
+  private boolean leavesLimitsOf(UserInfo current) {
+    return user.lacksOnlyLimits() || desired.hasLimitsOf(current);
+  }
+
   /** Returns the state if that fails. */
   private Optional<UserState> putLimits(UserInfo current) throws IOException {
-    if (desired.hasLimitsOf(current)) {
+    if (leavesLimitsOf(current)) {
       return Optional.empty();
     }
     AdminResponse<UserInfo> written =

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.api.KVUserStatus;
@@ -68,6 +69,36 @@ class UserReconcilerTest {
     assertEquals(
         "{\"requestsPerSecond\":0,\"bytesPerSecond\":0}",
         cluster.ask("GET", ORDERS, "").path("limits").toString());
+  }
+
+  @Test
+  void unreadableLimitsStayWhileRightsAndTokenFollow() throws Exception {
+    String leaked =
+        cluster
+            .apply("orders", "admin: all, limits: {requestsPerSecond: 500}")
+            .path("tokenId")
+            .asText();
+    assertTrue(cluster.ask("GET", ORDERS, "").toString().contains(leaked));
+    client.secrets().inNamespace("shop").delete();
+
+    var status = cluster.apply("orders", "admin: view, limits: {requestsPerSecond: 10000000000}");
+    assertEquals("InvalidSpec", status.at("/conditions/0/reason").asText());
+    var user = cluster.ask("GET", ORDERS, "");
+    assertEquals("view", user.path("admin").asText());
+    assertEquals(500, user.at("/limits/requestsPerSecond").asInt());
+    assertEquals(1, user.path("tokens").size());
+    assertFalse(user.toString().contains(leaked));
+
+    cluster.apply("orders", "admin: unknown, limits: {requestsPerSecond: 10000000000}");
+    assertEquals(user, cluster.ask("GET", ORDERS, ""));
+  }
+
+  @Test
+  void failedReconciliationAcceptsNoRefusedResource() throws Exception {
+    cluster.apply("orders", REFUSED);
+    cluster.fail("orders");
+    KVUser user = client.resources(KVUser.class).inNamespace("shop").withName("orders").require();
+    assertTrue(HasConditions.refusal(user.getStatus()).isPresent());
   }
 
   @Test

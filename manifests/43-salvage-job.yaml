@@ -1,6 +1,6 @@
 # Makes a backup from the volume of a stopped node, when the cluster has lost its majority for good:
-# docs/operate/kubernetes-quorum-loss.md. Create it once for each claim that has data, with that claimName in the last lines. It needs the
-# Secret of 40-cluster-with-backups.yaml, or the serviceAccountName of your backups.
+# docs/operate/kubernetes-quorum-loss.md. Create it once for each claim that may have data, with that claimName in the last lines. It needs
+# the Secret of 40-cluster-with-backups.yaml, or the serviceAccountName of your backups.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -12,7 +12,7 @@ metadata:
 spec:
   backoffLimit: 0
   # Its pod keeps the claim from being deleted, also after it has ended. 'kubectl kv backup list' still has the id afterwards.
-  ttlSecondsAfterFinished: 3600
+  ttlSecondsAfterFinished: 86400
   template:
     metadata:
       labels:

@@ -60,8 +60,8 @@ refuse_all_but_list() {
     list) ! has --key-file || fail 2 "a pod can't read --key-file" 'Put the key into a Secret as KV_BACKUP_KEY, and name that with --secret.' ;;
     create) fail 2 'a backup is made by a Job' 'Set spec.backup, and run: kubectl create job NAME --from=cronjob/CLUSTER-backup' ;;
     salvage) fail 2 'a volume is salvaged by a Job' \
-      "If only some shards are lost, 'kubectl kv keyspaces recover NAME' saves their last copies while the nodes run." \
-      'If most volumes are lost, follow docs/operate/kubernetes-quorum-loss.md' ;;
+      'If only some shards are lost, follow docs/operate/lost-shards.md' \
+      'The Job and its steps, also for the loss of most volumes, are in docs/operate/kubernetes-quorum-loss.md#save-the-data' ;;
     cat | verify) fail 2 "the plugin has no 'backup $(operand 0)'" "Use 'kv backup $(operand 0)' on this machine: it needs no cluster." ;;
     *) fail 2 "the plugin has only 'backup list' and 'backup restore'" "'kubectl kv backup --help' says more." ;;
   esac

@@ -2,6 +2,7 @@ package dev.kvorum.operator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,8 +25,10 @@ class AdviceTest {
       Pattern.compile(
           "(?i)\\bdelete (pod|pvc|configmap|keys|its claim|the cluster|this one, its volumes)"
               + "|give up the data|on an empty disk|with an empty disk");
+
+  /** Restoring volumes that are lost saves none of those that are left, so it doesn't count. */
   private static final Pattern SAVES_DATA =
-      Pattern.compile("(?i)\\b(salvage|keep|restore|enlarge)");
+      Pattern.compile("(?i)\\b(salvage|keep|enlarge|restore (ConfigMap|the backup))");
 
   /** A command of {@code kv}, with the plugin or {@code kubectl exec} before it, if any. */
   private static final Pattern COMMAND =
@@ -37,11 +40,18 @@ class AdviceTest {
     List<String> deleting =
         texts(OPERATOR, WARNINGS).stream().filter(DELETES_DATA.asPredicate()).toList();
     assertFalse(deleting.isEmpty());
-    assertEquals(
-        List.of(),
-        deleting.stream()
-            .filter(text -> !SAVES_DATA.matcher(DELETES_DATA.split(text)[0]).find())
-            .toList());
+    assertEquals(List.of(), deleting.stream().filter(AdviceTest::deletesBeforeSaving).toList());
+  }
+
+  @Test
+  void restoringTheLostVolumesIsNoWayToSaveTheOthers() {
+    assertTrue(
+        deletesBeforeSaving(
+            "restore their volumes; to begin an empty cluster, delete this one, its volumes and ConfigMap kv-bootstrap"));
+  }
+
+  private static boolean deletesBeforeSaving(String text) {
+    return !SAVES_DATA.matcher(DELETES_DATA.split(text)[0]).find();
   }
 
   @Test

@@ -123,32 +123,22 @@ final class PodRepair {
   static Optional<Step> quorumLost(DesiredState desiredState, ObservedState seen) {
     ObservedState.Journal journal = seen.journal().orElseThrow();
     int nodes = journal.nodes();
-    long empty =
+    List<String> emptyClaims =
         seen.pods().headMap(nodes).entrySet().stream()
             .filter(each -> each.getValue().waitsWithEmptyDisk())
             .filter(
                 each ->
                     !journal.founders().contains(each.getValue().nodeStatus().orElseThrow().node()))
             .filter(each -> !isNew(seen, each.getKey()))
-            .count();
-    return 2 * empty > nodes
+            .map(each -> "data-" + desiredState.node(each.getKey()))
+            .toList();
+    return 2 * emptyClaims.size() > nodes
         ? Optional.of(
             new Step.Refuse(
                 Reason.QUORUM_LOST,
-                "%d of %d nodes have empty disks, although the cluster was formed: %s. Delete no volume. If you can, restore the lost volumes; otherwise follow docs/operate/kubernetes-quorum-loss.md, which salvages the others or restores a backup"
-                    .formatted(empty, nodes, remainingData(desiredState, seen))))
+                "%d of %d nodes have empty disks, although the cluster was formed. The empty claims are %s. Delete no volume. If you can, restore the lost volumes; otherwise follow docs/operate/kubernetes-quorum-loss.md, and salvage every other claim that can be mounted, also if its pod doesn't run"
+                    .formatted(emptyClaims.size(), nodes, String.join(", ", emptyClaims))))
         : Optional.empty();
-  }
-
-  private static String remainingData(DesiredState desiredState, ObservedState seen) {
-    List<String> claims =
-        seen.pods().entrySet().stream()
-            .filter(each -> each.getValue().hasJoinedCluster())
-            .map(each -> "data-" + desiredState.node(each.getKey()))
-            .toList();
-    return claims.isEmpty()
-        ? "no node that answers has data"
-        : "the data that is left is on " + String.join(", ", claims);
   }
 
   /** Whether the cluster never had a node with this ordinal, according to the nodes that answer. */

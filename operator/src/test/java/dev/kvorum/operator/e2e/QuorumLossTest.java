@@ -82,12 +82,14 @@ class QuorumLossTest {
         Time.pass(LAG_MAX.multipliedBy(2));
         List<Integer> left = nodesThatTogetherHaveAllShards();
         lossBegun = Instant.now();
-        cluster.loseVolumes(
-            IntStream.range(0, 5).boxed().filter(node -> !left.contains(node)).toList());
+        List<Integer> lost =
+            IntStream.range(0, 5).boxed().filter(node -> !left.contains(node)).toList();
+        cluster.loseVolumes(lost);
         cluster.awaitCondition(
             "Degraded",
             true,
-            "data-kv-%d, data-kv-%d.*%s".formatted(left.get(0), left.get(1), PAGE.path()));
+            "empty claims are data-kv-%d, data-kv-%d, data-kv-%d.*%s"
+                .formatted(lost.get(0), lost.get(1), lost.get(2), PAGE.path()));
         lossEnded = Instant.now();
         oldVolumes =
             List.of(
@@ -96,6 +98,7 @@ class QuorumLossTest {
                     .split(" "));
         formAnew(salvage(left));
         cluster.awaitSettled();
+        assertThatDeletingAgainHarmsNothing();
         ShardWriter.awaitWrites(writers);
       } finally {
         for (ShardWriter writer : writers) {
@@ -170,6 +173,17 @@ class QuorumLossTest {
         String.join("\n", PAGE.blocks("Form the cluster anew", "sh"))
             .replace("20261229T020000Z-5f0c", sorted.getLast())
             .replace("20261229T020100Z-77d1", sorted.getFirst()));
+  }
+
+  private void assertThatDeletingAgainHarmsNothing() throws IOException, InterruptedException {
+    String list = "kubectl get pvc,configmap,kvrestore -o name";
+    String before = terminal.paste(list);
+    terminal.paste(
+        PAGE.blocks("Form the cluster anew", "sh").stream()
+            .filter(block -> block.contains("kubectl delete"))
+            .findFirst()
+            .orElseThrow());
+    assertEquals(before, terminal.paste(list));
   }
 
   private void deleteRetained(List<String> volumes) throws IOException, InterruptedException {

@@ -8,6 +8,7 @@ import static dev.kvorum.operator.plan.PlannerFixture.waits;
 import static dev.kvorum.operator.plan.PlannerFixture.well;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -75,6 +76,8 @@ class PodRepairTest {
     Step.Refuse refuse =
         assertInstanceOf(Step.Refuse.class, plannerFixture.next(desired(3, 4, "a")));
     assertEquals(Reason.QUORUM_LOST, refuse.reason());
+    assertTrue(
+        refuse.toString().contains("empty claims are data-kv-1, data-kv-2."), refuse::toString);
   }
 
   @Test

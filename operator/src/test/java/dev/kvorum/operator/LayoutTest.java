@@ -25,7 +25,10 @@ class LayoutTest {
           "api",
               List.of(
                   "java.util.",
-                  "com.fasterxml.jackson.annotation.",
+                  "java.math.",
+                  "java.io.IOException",
+                  "java.io.UncheckedIOException",
+                  "com.fasterxml.jackson.",
                   "org.jspecify.annotations.",
                   "io.fabric8.crd.generator.annotation.",
                   "io.fabric8.generator.annotation.",

@@ -1,13 +1,12 @@
 package dev.kvorum.operator.api;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.crd.generator.annotation.SchemaFrom;
 import io.fabric8.kubernetes.client.CustomResource;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,8 +20,6 @@ import java.util.Optional;
  */
 public abstract class KvorumResource<P, S> extends CustomResource<P, S> {
 
-  private static final Logger LOG = System.getLogger(KvorumResource.class.getName());
-
   private final Class<P> specType;
   private final Class<S> statusType;
 
@@ -31,6 +28,8 @@ public abstract class KvorumResource<P, S> extends CustomResource<P, S> {
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
   @SchemaFrom(type = void.class)
   private final List<String> specProblems = new ArrayList<>();
+
+  @JsonIgnore private final List<String> statusProblems = new ArrayList<>();
 
   KvorumResource(Class<P> specType, Class<S> statusType) {
     this.specType = specType;
@@ -51,6 +50,11 @@ public abstract class KvorumResource<P, S> extends CustomResource<P, S> {
         && specProblems.stream().allMatch(each -> each.matches("(?s)spec\\." + member + "\\b.*"));
   }
 
+  /** Names the fields of the status that were left out when this resource was read. */
+  public List<String> statusProblems() {
+    return List.copyOf(statusProblems);
+  }
+
   @JsonSetter("spec")
   void readSpec(JsonNode json) {
     setSpec(LenientReader.read("spec", json, specType, specProblems::add));
@@ -58,11 +62,6 @@ public abstract class KvorumResource<P, S> extends CustomResource<P, S> {
 
   @JsonSetter("status")
   void readStatus(JsonNode json) {
-    setStatus(
-        LenientReader.read(
-            "status",
-            json,
-            statusType,
-            problem -> LOG.log(Level.WARNING, "a {0} is read in part: {1}", getKind(), problem)));
+    setStatus(LenientReader.read("status", json, statusType, statusProblems::add));
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.operator.api.HasConditions;
+import dev.kvorum.operator.api.KvorumResource;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.CustomResource;
@@ -72,6 +73,13 @@ public final class StatusWriter<S extends Record & HasConditions> {
   }
 
   private void write(CustomResource<?, S> resource, S status, Map<String, String> preconditions) {
+    if (resource instanceof KvorumResource<?, ?> read && !read.statusProblems().isEmpty()) {
+      LOG.log(
+          Level.WARNING,
+          "the last status of {0} was read in part: {1}",
+          resource.getMetadata().getName(),
+          read.statusProblems());
+    }
     ObjectNode fields = json(status);
     SortedSet<String> stale = new TreeSet<>();
     for (int attempt = 1; ; attempt++) {

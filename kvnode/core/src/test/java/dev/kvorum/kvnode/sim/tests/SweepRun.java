@@ -231,6 +231,10 @@ final class SweepRun implements AutoCloseable {
     if (!isDriverDone.getAsBoolean()) {
       return Optional.of("the client of the operation has not finished");
     }
+    if (dataShards().stream()
+        .anyMatch(shard -> shard.votingNodes().stream().anyMatch(cluster.map()::isDead))) {
+      return Optional.of("a replica of a dead node is not replaced yet");
+    }
     var convergence = new ConvergenceChecker(cluster.context(), cluster.nodes());
     return cluster.nodes().stream()
         .flatMap(node -> trouble(node).stream())

@@ -25,7 +25,9 @@ class PeerRequestKindTest {
             4,
             "93 94 95 96 97 98 99",
             5,
-            "9a"),
+            "9a",
+            6,
+            "9b"),
         Stream.of(PeerRequestKind.values())
             .sorted(Comparator.comparing(PeerRequestKind::code))
             .collect(

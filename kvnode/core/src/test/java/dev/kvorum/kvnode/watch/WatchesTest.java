@@ -103,7 +103,9 @@ class WatchesTest {
     }
     assertEquals(300 * 13, reserved.getCount(), "no page is read in vain");
     assertTrue(reserved.getMin() >= WatchMemory.READ_BYTES, reserved::toString);
-    assertTrue(reserved.getMax() <= account.limitBytes(), reserved::toString);
+    // One read may overdraw the share when watches that start meanwhile have filled it.
+    assertTrue(
+        reserved.getMax() <= account.limitBytes() + WatchMemory.READ_BYTES, reserved::toString);
   }
 
   @Test

@@ -6,7 +6,7 @@
 //
 // Every connection has one request in flight. Keys are drawn evenly. A txn writes -batch keys: with etcd as one transaction, with
 // Kvorum as one batch; -atomic makes that one transaction, too. A transfer is an atomic batch of two adds, or a transaction of
-// etcd's concurrency.STM, and counts as one key.
+// etcd's concurrency.STM, and counts as one key. With -joined, puts and gets go in batches as the Java client sends them.
 //
 // For a closed cluster, KVORUM_TOKEN_FILE names the file of a token, and SSL_CERT_FILE that of the CA.
 package main
@@ -183,7 +183,8 @@ func writerID() string {
 
 // The measurements of one connection.
 type tally struct {
-	carriedOver int // began in the warm-up and ended after it: counts for the processor time alone
+	keys        int // of the requests that have a latency
+	carriedOver int // keys of a request that began in the warm-up and ended after it: they count for the processor time alone
 	ended       time.Time
 	latencies   []time.Duration
 	errors      int
@@ -206,11 +207,13 @@ func main() {
 	query := flag.String("query", "", "appended to each URL, such as ?ttl=1h")
 	writers := flag.Bool("writers", false, "each connection is a writer, and numbers its writes")
 	byLibrary := flag.Bool("client", false, "put or get through the Go client")
+	joined := flag.Bool("joined", false, "put or get in batches of 16 to 64 lines, by one connection for each shard to its leader; puts have a writer")
 	watches := flag.Int("watches", 0, "clients that watch the first node while -rate keys a second are put: measures how long a change takes to them")
 	allChanges := flag.Bool("all-changes", false, "as -watches, with one client that gets every change of keys that are overwritten")
 	rate := flag.Int("rate", 1000, "puts a second, with -watches, -all-changes or -rolling")
 	expireAt := flag.Int64("expire-at", 0, "with -fill: seconds since 1970 at which all keys expire")
 	probing := flag.Bool("probe", false, "also measure for how long a thread that only sleeps is held up")
+	announcing := flag.Bool("announce", false, "write 'measuring' to the standard error when the warm-up is over")
 	pids := flag.String("pids", "", "processes of the servers, separated by blanks: also measure their processor time")
 	volumes := flag.String("endurance", "", "the nodes' volumes, separated by commas: run the mix of ../scripts/endurance, given the client URLs and then the admin URLs")
 	readyURLs := flag.String("rolling", "", "the servers' readiness URLs, separated by commas: put at -rate for -duration, then while the -pids restart one by one")
@@ -239,7 +242,11 @@ func main() {
 		fmt.Fprintln(os.Stderr, "kvload: -keys is less than the keys of one request")
 		os.Exit(2)
 	}
+	value := strings.Repeat("x", *size)
 	clients, err := dial(flag.Arg(0), *query, *connections, *writers)
+	if *joined && !*filling {
+		clients, err = dialLanes(flag.Arg(0), *op, *keys, value)
+	}
 	if *byLibrary && !*filling {
 		clients, err = dialLibrary(flag.Arg(0), *op, *connections)
 	}
@@ -247,7 +254,6 @@ func main() {
 		fmt.Fprintln(os.Stderr, "kvload:", *op, err)
 		os.Exit(2)
 	}
-	value := strings.Repeat("x", *size)
 	ranges := keyRanges{*keys, *rows, *tagged}
 	if *filling {
 		if err := fill(clients, ranges, *batch, value, *expireAt); err != nil {
@@ -260,17 +266,27 @@ func main() {
 		cpuBefore := cpuTime(servers)
 		base, _, _ := strings.Cut(flag.Arg(0), ",")
 		events, begin := measureWatches(clients, base, *watches, *rate, *duration)
-		print([]tally{events}, begin, 1, 0, cpuTime(servers)-cpuBefore)
+		events.keys = len(events.latencies)
+		print([]tally{events}, begin, 0, cpuTime(servers)-cpuBefore)
 		return
 	}
 	key := func() string { return name(rand.IntN(*keys)) }
-	send := map[string]func(client) error{
+	request := map[string]func(client) error{
 		"put":      func(c client) error { return c.put(key(), value) },
 		"get":      func(c client) error { return c.get(key()) },
 		"scan":     ranges.scan,
 		"transfer": transferAmong(*keys),
 		"txn":      func(c client) error { return c.txn(keysOf(*batch, *keys), value) },
 	}[*op]
+	send := func(c client) (keys int, err error) {
+		if *joined {
+			return c.(*lane).sendBatch()
+		}
+		if *op == "txn" {
+			return *batch, request(c)
+		}
+		return 1, request(c)
+	}
 	begin := time.Now().Add(*warmup)
 	end := begin.Add(*duration)
 	tallies := make([]tally, len(clients))
@@ -279,17 +295,16 @@ func main() {
 		group.Go(func() { tallies[i] = measure(c, send, begin, end) })
 	}
 	time.Sleep(time.Until(begin))
+	if *announcing {
+		fmt.Fprintln(os.Stderr, "measuring")
+	}
 	cpuBefore := cpuTime(servers)
 	var stall time.Duration
 	if *probing {
 		stall = longestStall(end)
 	}
 	group.Wait()
-	writes := 1
-	if *op == "txn" {
-		writes = *batch
-	}
-	print(tallies, begin, writes, stall, cpuTime(servers)-cpuBefore)
+	print(tallies, begin, stall, cpuTime(servers)-cpuBefore)
 }
 
 // The longest time by which the machine has delayed a thread that only sleeps.
@@ -350,10 +365,10 @@ func fill(clients []client, ranges keyRanges, batch int, value string, expireAt 
 
 func name(number int) string { return fmt.Sprintf("key%08d", number) }
 
-func measure(c client, send func(client) error, begin, end time.Time) tally {
+func measure(c client, send func(client) (keys int, err error), begin, end time.Time) tally {
 	var mine tally
 	for start := time.Now(); start.Before(end); start = time.Now() {
-		err := send(c)
+		keys, err := send(c)
 		now := time.Now()
 		switch {
 		case err != nil:
@@ -361,8 +376,9 @@ func measure(c client, send func(client) error, begin, end time.Time) tally {
 			mine.lastError = err.Error()
 		case now.Before(begin):
 		case start.Before(begin):
-			mine.carriedOver++
+			mine.carriedOver += keys
 		default:
+			mine.keys += keys
 			mine.ended = now
 			mine.latencies = append(mine.latencies, now.Sub(start))
 		}
@@ -370,11 +386,12 @@ func measure(c client, send func(client) error, begin, end time.Time) tally {
 	return mine
 }
 
-// A request counts as many operations as it writes keys. Those that began in time count, and so does the time until the last one ended.
-func print(tallies []tally, begin time.Time, writes int, stall, cpu time.Duration) {
+// A request counts as many operations as it has keys. Those that began in time count, and so does the time until the last one ended.
+func print(tallies []tally, begin time.Time, stall, cpu time.Duration) {
 	var all tally
 	for _, each := range tallies {
 		all.latencies = append(all.latencies, each.latencies...)
+		all.keys += each.keys
 		all.errors += each.errors
 		all.carriedOver += each.carriedOver
 		if each.ended.After(all.ended) {
@@ -390,13 +407,13 @@ func print(tallies []tally, begin time.Time, writes int, stall, cpu time.Duratio
 		return float64(all.latencies[int(quantile*float64(len(all.latencies)-1))].Microseconds()) / 1000
 	}
 	json.NewEncoder(os.Stdout).Encode(map[string]any{
-		"keys":      len(all.latencies) * writes,
-		"perSecond": float64(len(all.latencies)*writes) / max(1e-9, all.ended.Sub(begin).Seconds()),
+		"keys":      all.keys,
+		"perSecond": float64(all.keys) / max(1e-9, all.ended.Sub(begin).Seconds()),
 		"p50Ms":     at(0.5),
 		"p99Ms":     at(0.99),
 		"maxMs":     at(1),
 		"stallMs":   float64(stall.Microseconds()) / 1000,
-		"cpuMicros": float64(cpu.Microseconds()) / float64(max(1, (len(all.latencies)+all.carriedOver)*writes)),
+		"cpuMicros": float64(cpu.Microseconds()) / float64(max(1, all.keys+all.carriedOver)),
 		"errors":    all.errors,
 		"lastError": all.lastError,
 	})

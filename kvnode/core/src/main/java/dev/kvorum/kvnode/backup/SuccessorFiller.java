@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.backup;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Recoveries;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.ShardPhase;
 import dev.kvorum.kvnode.shard.machine.FillPosition;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ShardState;
@@ -87,6 +88,7 @@ public final class SuccessorFiller {
     return node.map().state().stream()
         .filter(state -> !state.recoveries().sources().isEmpty())
         .flatMap(state -> state.shards().stream())
+        .filter(shard -> shard.phase() == ShardPhase.FOUNDING)
         .map(ShardDescriptor::id)
         .filter(shard -> next(shard).isPresent())
         .toList();

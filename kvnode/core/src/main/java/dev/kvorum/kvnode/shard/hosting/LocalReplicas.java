@@ -101,6 +101,9 @@ public final class LocalReplicas {
   private static final long REVIEW_NANOS = 50_000_000;
   private static final long REPAIR_NANOS = 200_000_000;
 
+  /** A survivor may be stuck for hours, and only a review notices that it has gone on. */
+  private static final long STUCK_REVIEW_NANOS = 1_000_000_000;
+
   private final long self;
   private final Wal wal;
 
@@ -131,6 +134,7 @@ public final class LocalReplicas {
 
   private long nextReview;
   private long nextRepair;
+  private long nextStuckReview;
   private volatile boolean begun;
 
   /** Replicas whose engines are closed when {@link #restart} has ended. */
@@ -165,6 +169,7 @@ public final class LocalReplicas {
         new SpaceReclaimer(backgroundQueues, context.room(), wal.space(), context.clock());
     nextReview = context.clock().nanos();
     nextRepair = nextReview;
+    nextStuckReview = nextReview;
     attempts = new EngineAttempts(context.clock());
     repair = new ReplicaRepair(self, context, repairPolicy, storage, replicas, dependencies);
     var reshaping = new LineageExecutor(lineage, dependencies, context, this::review);
@@ -220,6 +225,12 @@ public final class LocalReplicas {
     if (repair.hasWork() && now - nextRepair >= 0) {
       nextRepair = now + REPAIR_NANOS;
       review();
+    }
+    if (now - nextStuckReview >= 0) {
+      nextStuckReview = now + STUCK_REVIEW_NANOS;
+      if (survivors.hasAny(LocalSurvivors.Stage.STUCK)) {
+        review();
+      }
     }
     if (spaceReclaimer.isDue(now)) {
       backgroundQueues.execute(this::reclaimSpace);
@@ -298,7 +309,8 @@ public final class LocalReplicas {
       tried.add(step.get());
       execute(step.get(), state, planner);
     }
-    waits |= survivors.review(state);
+    survivors.review(state);
+    waits |= survivors.hasAny(LocalSurvivors.Stage.APPLYING);
     if (planner.hasAllStates()) {
       storage.deleteStoresSetAside();
     }

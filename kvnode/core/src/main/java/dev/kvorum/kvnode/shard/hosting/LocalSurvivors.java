@@ -70,8 +70,13 @@ public final class LocalSurvivors {
     return byReplica.values().stream().flatMap(found -> found.replica().stream()).toList();
   }
 
-  /** Returns whether a survivor may still change. Called in the background. */
-  boolean review(ClusterState state) {
+  /** Whether the last review has found a survivor at this stage. Thread-safe. */
+  boolean hasAny(Stage stage) {
+    return byReplica.values().stream().anyMatch(found -> found.stage() == stage);
+  }
+
+  /** Called in the background. It must be repeated while a survivor is applying or stuck. */
+  void review(ClusterState state) {
     List<Long> own = state.recoveries().survivorsOn(self).stream().map(Survivor::replica).toList();
     List<RaftReplica> open = own.stream().flatMap(id -> running(id).stream()).toList();
     for (RaftReplica replica : open) {
@@ -93,7 +98,6 @@ public final class LocalSurvivors {
       found.put(id, new Found(stage, running(id)));
     }
     byReplica = found;
-    return found.values().stream().anyMatch(each -> each.stage() == unfinished);
   }
 
   private boolean hasMoreToApply(long id) {

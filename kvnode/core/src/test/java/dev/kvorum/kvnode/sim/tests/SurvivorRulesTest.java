@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.backup.RecoveryPlan;
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.NodeHealth;
@@ -14,6 +16,7 @@ import dev.kvorum.kvnode.meta.Recoveries;
 import dev.kvorum.kvnode.meta.RequestValidation;
 import dev.kvorum.kvnode.meta.ShardLoss;
 import dev.kvorum.kvnode.meta.ShardPhase;
+import dev.kvorum.kvnode.node.NodeComponents;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import dev.kvorum.kvnode.shard.machine.command.Command;
@@ -28,6 +31,7 @@ import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.checkers.ConvergenceChecker;
 import dev.kvorum.kvnode.sim.clients.SimClient;
+import dev.kvorum.kvnode.sim.faults.RecoverySteps;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -37,6 +41,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -186,6 +191,27 @@ class SurvivorRulesTest {
     }
   }
 
+  /** A survivor applies its log only when its node has saved the map with the fence. */
+  @Test
+  void aStuckSurvivorBecomesCompleteWithoutAChangeOfTheMap() {
+    try (var cluster = cluster(2, EngineKind.MEMORY)) {
+      SimNode survivor = survivor(cluster);
+      RecoveryCommand.loseDisks(cluster, lost(cluster));
+      cluster.pass(20_000);
+      ClusterMap map = askAdmin(cluster, survivor, core -> core.context().map());
+      ClusterState unfenced = cluster.map();
+      cluster.propose(lossOf(cluster).fence(0));
+      for (long end = cluster.now() + 35_000 * MILLI; cluster.now() < end; cluster.step()) {
+        map.saved(unfenced);
+      }
+      assertFalse(plan(cluster, survivor).refused().isEmpty(), "it is stuck");
+      map.saved(cluster.map());
+      cluster.pass(1_500);
+      RecoveryPlan plan = plan(cluster, survivor);
+      assertTrue(plan.isFinal() && plan.refused().isEmpty(), plan::toString);
+    }
+  }
+
   @Test
   void aFillWhoseSurvivorDiesNeedsAnotherDecision() {
     try (var cluster = cluster(2, EngineKind.MEMORY)) {
@@ -285,6 +311,22 @@ class SurvivorRulesTest {
     var command = new RecoveryCommand(cluster);
     cluster.until("the keyspace has recovered", command::isDone);
     return command;
+  }
+
+  private static RecoveryPlan plan(DirectedCluster cluster, SimNode at) {
+    ShardLoss loss = lossOf(cluster);
+    return askAdmin(
+        cluster,
+        at,
+        core -> new RecoverySteps(cluster.context(), core, loss.keyspace()).plan(loss));
+  }
+
+  private static <T> T askAdmin(
+      DirectedCluster cluster, SimNode at, Function<NodeComponents, T> request) {
+    List<T> answers = new ArrayList<>();
+    at.serveAdmin(core -> answers.add(request.apply(core)));
+    cluster.until("the node answers", () -> !answers.isEmpty());
+    return answers.getFirst();
   }
 
   private static ShardLoss lossOf(DirectedCluster cluster) {

@@ -289,9 +289,11 @@ final class ReplicaDriver {
   }
 
   boolean wantsTicks() {
+    // Nothing wakes a sealed replica when the node has saved that it is a survivor, or when there
+    // is room for its next entry. So the replica takes ticks until it has applied its whole log.
+    boolean isAtRest = isSealed ? isComplete : core.isQuiescent();
     return !inbox.isClosed()
-        && (isSealed
-            || !core.isQuiescent()
+        && (!isAtRest
             || published.pending() > 0
             || hold.isActive()
             || proposals.wantsTicks()

@@ -282,7 +282,12 @@ public record ClusterState(
   public boolean isEmpty(long node) {
     return shards.stream().allMatch(shard -> shard.placeOn(node).isEmpty())
         && moves().noneMatch(move -> move.to() == node)
-        && (recoveries.survivorsOn(node).isEmpty() || removedNodes.contains(node));
+        && neededSurvivorsOn(node).isEmpty();
+  }
+
+  /** The survivors that keep a node in the cluster. A node that is removed already has none. */
+  List<Survivor> neededSurvivorsOn(long node) {
+    return removedNodes.contains(node) ? List.of() : recoveries.survivorsOn(node);
   }
 
   /** Whether a node was given up with a lost shard, and still has replicas of others. */

@@ -112,8 +112,7 @@ public final class RequestValidation {
   }
 
   private static Optional<RequestRefusal> refusalForSurvivor(ClusterState state, long node) {
-    return state.recoveries().survivorsOn(node).stream()
-        .filter(_ -> !state.removedNodes().contains(node))
+    return state.neededSurvivorsOn(node).stream()
         .findFirst()
         .flatMap(survivor -> refuseAsConflict(lostAdvice(survivor.descriptor(state))));
   }

@@ -19,7 +19,6 @@ import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.machine.ShardView;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
-import dev.kvorum.kvnode.shard.machine.TimeState;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -151,11 +150,7 @@ public final class SalvagedDisk implements CutSource {
    * date, a key keeps at least the rest of its life from when the node has stopped.
    */
   private static long dateAheadMillis(StateMachine machine, long stoppedMillis) {
-    return machine
-        .keyValues()
-        .flatMap(keys -> keys.time().date())
-        .map(TimeState.LoggedDate::aheadMillis)
-        .orElse(Math.max(0, stoppedMillis - machine.stampMillis()));
+    return machine.dateAheadMillis().orElse(Math.max(0, stoppedMillis - machine.stampMillis()));
   }
 
   /** Prepared writes count if this disk has their commit. Those without a decision are left out. */

@@ -65,6 +65,11 @@ public interface StateMachine {
    */
   long stampMillis();
 
+  /** How far the date was ahead of the shard's time; empty if the shard has no logged date. */
+  default Optional<Long> dateAheadMillis() {
+    return keyValues().flatMap(keys -> keys.time().date()).map(TimeState.LoggedDate::aheadMillis);
+  }
+
   /**
    * Whether a write has ever reached the shard, also one that changed nothing or whose key is gone.
    * Each sets the stamp, which splits and merges pass on. Ask after {@link #shardState}: the answer

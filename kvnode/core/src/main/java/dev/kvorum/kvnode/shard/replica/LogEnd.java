@@ -8,7 +8,6 @@ import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
-import dev.kvorum.kvnode.shard.machine.TimeState;
 
 /**
  * How far the log of a shard's replica goes, with the entries that are not known to be committed.
@@ -33,12 +32,7 @@ public record LogEnd(LogPosition position, long lastWriteMillis) {
         break;
       }
     }
-    long aheadMillis =
-        machine
-            .keyValues()
-            .flatMap(keys -> keys.time().date())
-            .map(TimeState.LoggedDate::aheadMillis)
-            .orElse(0L);
+    long aheadMillis = machine.dateAheadMillis().orElse(0L);
     // A leader that knows no stamp of its shard yet gives its own date, with a minus sign.
     return new LogEnd(
         core.lastPosition(), stampMillis <= 0 ? -stampMillis : stampMillis + aheadMillis);

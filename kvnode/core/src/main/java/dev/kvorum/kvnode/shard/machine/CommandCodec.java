@@ -98,12 +98,16 @@ public final class CommandCodec {
    * any key, and u32, the most rows of the expiry index to look at.
    */
   public static byte[] expire(int rowsMax) {
+    return withoutKey(EXPIRE, rowsMax);
+  }
+
+  private static byte[] withoutKey(byte operation, int rows) {
     return ByteBuffer.allocate(EXPIRE_BYTES)
         .order(ByteOrder.LITTLE_ENDIAN)
         .put(VERSION)
         .putLong(0)
-        .put(EXPIRE)
-        .putInt(FIXED_BYTES, rowsMax)
+        .put(operation)
+        .putInt(FIXED_BYTES, rows)
         .array();
   }
 
@@ -112,9 +116,7 @@ public final class CommandCodec {
    * takes a step of the {@link ExpiryIndexUpgrade}.
    */
   public static byte[] cleanUp(int rowsMax) {
-    byte[] encoded = expire(rowsMax);
-    encoded[OPERATION_AT] = CLEAN_UP;
-    return encoded;
+    return withoutKey(CLEAN_UP, rowsMax);
   }
 
   /** Whether a command is made by {@link #cleanUp}. */
@@ -124,9 +126,7 @@ public final class CommandCodec {
 
   /** The first bytes of a {@link TimeCommand}. */
   static byte[] timeHeader() {
-    byte[] encoded = expire(0);
-    encoded[OPERATION_AT] = TIME;
-    return encoded;
+    return withoutKey(TIME, 0);
   }
 
   /** Whether a command is a {@link TimeCommand}. */
@@ -136,9 +136,7 @@ public final class CommandCodec {
 
   /** The first bytes of a {@link FillPage} with so many rows. */
   static byte[] fillHeader(int rows) {
-    byte[] encoded = expire(rows);
-    encoded[OPERATION_AT] = FILL;
-    return encoded;
+    return withoutKey(FILL, rows);
   }
 
   /** Whether a command is a {@link FillPage}. */

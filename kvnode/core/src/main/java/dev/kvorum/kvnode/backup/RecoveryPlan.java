@@ -65,18 +65,15 @@ public record RecoveryPlan(List<Part> parts, List<Candidate> refused, boolean is
   static RecoveryPlan of(
       ClusterState state, ShardLoss loss, List<Candidate> candidates, Map<Long, FillReport> fills) {
     List<SurvivorChoice.Piece> pieces = SurvivorChoice.of(candidates);
+    List<HashRange> gaps = gapsBetween(pieces);
     List<Part> parts = new ArrayList<>();
     for (ShardLoss.Lost lost : loss.shards()) {
       ShardDescriptor shard = lost.shard();
       Optional<Recoveries.Source> chosen = state.recoveries().sourceOf(shard);
       if (lost.isStalled() || chosen.isEmpty() && lost.phase() != ShardPhase.REPLACING) {
-        parts.addAll(partsOf(lost, pieces));
+        parts.addAll(partsOf(lost, pieces, gaps));
       } else {
-        Optional<Candidate> source =
-            candidates.stream()
-                .filter(each -> chosen.isPresent())
-                .filter(each -> each.survivor().replica() == chosen.orElseThrow().replica())
-                .findFirst();
+        Optional<Candidate> source = chosen.flatMap(from -> candidateOf(from, candidates));
         parts.add(
             new Part(lost, shard.range(), source, fills.getOrDefault(shard.id(), FillReport.NONE)));
       }
@@ -89,22 +86,31 @@ public record RecoveryPlan(List<Part> parts, List<Candidate> refused, boolean is
             && candidates.stream().noneMatch(each -> mayChange(state, each)));
   }
 
-  private static List<Part> partsOf(ShardLoss.Lost lost, List<SurvivorChoice.Piece> pieces) {
+  private static List<HashRange> gapsBetween(List<SurvivorChoice.Piece> pieces) {
     var coverage = new HashRangeCoverage();
+    pieces.forEach(piece -> coverage.claim(piece.range()));
+    return coverage.gaps();
+  }
+
+  private static List<Part> partsOf(
+      ShardLoss.Lost lost, List<SurvivorChoice.Piece> pieces, List<HashRange> gaps) {
     List<Part> parts = new ArrayList<>();
     BiConsumer<HashRange, Optional<Candidate>> add =
         (range, source) ->
             range
                 .intersect(lost.shard().range())
                 .ifPresent(own -> parts.add(new Part(lost, own, source, FillReport.NONE)));
-    for (SurvivorChoice.Piece piece : pieces) {
-      coverage
-          .claim(piece.range())
-          .forEach(range -> add.accept(range, Optional.of(piece.candidate())));
-    }
-    coverage.gaps().forEach(gap -> add.accept(gap, Optional.empty()));
+    pieces.forEach(piece -> add.accept(piece.range(), Optional.of(piece.candidate())));
+    gaps.forEach(gap -> add.accept(gap, Optional.empty()));
     parts.sort(Comparator.comparingLong(part -> part.range().from()));
     return parts;
+  }
+
+  private static Optional<Candidate> candidateOf(
+      Recoveries.Source source, List<Candidate> candidates) {
+    return candidates.stream()
+        .filter(each -> each.survivor().replica() == source.replica())
+        .findFirst();
   }
 
   private static boolean isRefused(Candidate candidate) {

@@ -20,8 +20,7 @@ record RecoveryPlanner(CutRequestSender calls) {
   RecoveryPlan plan(ClusterState state, ShardLoss loss) {
     List<Long> silent = loss.silentNodes().stream().map(NodeInfo::id).toList();
     List<Survivor> survivors = new ArrayList<>(state.recoveries().survivorsOf(loss.keyspace()));
-    List<Long> toFence =
-        loss.fence(0).shards().stream().map(LossCommand.ShardEpoch::shard).toList();
+    List<Long> toFence = loss.shardsToFence().stream().map(ShardDescriptor::id).toList();
     survivors.addAll(Survivor.leftBy(state, loss.keyspace(), toFence, silent));
     List<CutReply> replies =
         calls.send(

@@ -238,18 +238,20 @@ public record ShardLoss(Keyspace keyspace, List<Lost> shards, List<NodeInfo> sil
 
   /** Whether each shard that is to be fenced has a newer epoch in a state. */
   public boolean isFencedIn(ClusterState state) {
-    return fence(0).shards().stream()
+    return shardsToFence().stream()
         .noneMatch(
-            each ->
-                state.shard(each.shard()).filter(now -> now.epoch() == each.epoch()).isPresent());
+            shard ->
+                state.shard(shard.id()).filter(now -> now.epoch() == shard.epoch()).isPresent());
+  }
+
+  public List<ShardDescriptor> shardsToFence() {
+    return shards.stream().filter(Lost::needsFence).map(Lost::shard).toList();
   }
 
   public LossCommand.Fence fence(long atMillis) {
     return new LossCommand.Fence(
         keyspace.id(),
-        shards.stream()
-            .filter(Lost::needsFence)
-            .map(Lost::shard)
+        shardsToFence().stream()
             .map(shard -> new LossCommand.ShardEpoch(shard.id(), shard.epoch()))
             .toList(),
         silentNodes.stream().map(NodeInfo::id).toList(),

@@ -78,14 +78,14 @@ public final class LostShards {
             "Start it. If it is off for good, add" + new LossText(loss).giveUpOptions());
       }
     }
-    if (loss.needsDecision() || hasFills()) {
+    if (hasShardsToGiveUp()) {
       file().checkWritable();
     }
   }
 
   /** Throws unless the user types the keyspace's name. */
   void confirm() {
-    if ((loss.needsDecision() || hasFills()) && !isNameTyped()) {
+    if (hasShardsToGiveUp() && !isNameTyped()) {
       throw refusal("the name was not typed", "--yes goes on without this question.");
     }
   }
@@ -119,6 +119,10 @@ public final class LostShards {
     client.send(cancelsFills ? fence.withParameter("cancel-fills", true) : fence);
     commandEnvironment.err().println("fenced " + new LossText(loss).shards());
     return true;
+  }
+
+  private boolean hasShardsToGiveUp() {
+    return loss.needsDecision() || hasFills();
   }
 
   private boolean hasFills() {

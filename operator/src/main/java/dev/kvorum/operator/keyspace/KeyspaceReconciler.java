@@ -79,12 +79,10 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
   public ErrorStatusUpdateControl<KVKeyspace> updateErrorStatus(
       KVKeyspace cached, Context<KVKeyspace> context, Exception e) {
     return ResourceProblems.afterFailure(
+        client,
         cached,
         e,
-        why ->
-            ClusterResources.current(client, cached)
-                .ifPresent(
-                    keyspace -> status(keyspace, KeyspaceState.failed(keyspace, why), List.of())));
+        (keyspace, why) -> status(keyspace, KeyspaceState.failed(keyspace, why), List.of()));
   }
 
   private UpdateControl<KVKeyspace> reconcileCurrent(

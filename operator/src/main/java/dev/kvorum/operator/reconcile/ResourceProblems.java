@@ -4,6 +4,7 @@ import dev.kvorum.operator.api.HasConditions;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.CustomResource;
+import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.api.reconciler.ErrorStatusUpdateControl;
 import java.lang.System.Logger;
@@ -11,6 +12,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Reports that a resource of any kind is refused, or that its reconciliation has failed. */
@@ -59,9 +61,20 @@ public final class ResourceProblems {
    * Handles the exception of a reconciliation. The framework alone would give up after a few
    * attempts, and leave the status of the last success in place.
    *
-   * @param report writes the cause into the status; not called if the resource has merely changed
+   * @param report writes the cause into the status of the resource as the API server has it; not
+   *     called if the resource has merely changed, or is deleted
    */
   public static <R extends HasMetadata> ErrorStatusUpdateControl<R> afterFailure(
+      KubernetesClient client, R cached, Exception failure, BiConsumer<R, String> report) {
+    return afterFailure(
+        cached,
+        failure,
+        why ->
+            ClusterResources.current(client, cached).ifPresent(found -> report.accept(found, why)));
+  }
+
+  /** For a cluster, whose reconciler looks the resource up by its name alone. */
+  static <R extends HasMetadata> ErrorStatusUpdateControl<R> afterFailure(
       R resource, Exception failure, Consumer<String> report) {
     String name = resource.getKind() + " " + resource.getMetadata().getName();
     LOG.log(Level.WARNING, "the reconciliation of " + name + " failed", failure);

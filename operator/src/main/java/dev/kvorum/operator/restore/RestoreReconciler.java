@@ -79,19 +79,15 @@ public final class RestoreReconciler implements Reconciler<KVRestore> {
   public ErrorStatusUpdateControl<KVRestore> updateErrorStatus(
       KVRestore cached, Context<KVRestore> context, Exception e) {
     return ResourceProblems.afterFailure(
+        client,
         cached,
         e,
-        why ->
-            ClusterResources.current(client, cached)
-                .filter(restore -> !RestorePhase.of(restore).hasEnded())
-                .ifPresent(
-                    restore ->
-                        report(
-                            restore,
-                            new RestoreState(
-                                RestorePhase.of(restore),
-                                ResourceProblems.RECONCILE_FAILED,
-                                why))));
+        (restore, why) -> {
+          RestorePhase phase = RestorePhase.of(restore);
+          if (!phase.hasEnded()) {
+            report(restore, new RestoreState(phase, ResourceProblems.RECONCILE_FAILED, why));
+          }
+        });
   }
 
   private UpdateControl<KVRestore> reconcileCurrent(KVRestore restore) {

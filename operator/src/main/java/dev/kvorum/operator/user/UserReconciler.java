@@ -98,11 +98,7 @@ public final class UserReconciler implements Reconciler<KVUser> {
   public ErrorStatusUpdateControl<KVUser> updateErrorStatus(
       KVUser cached, Context<KVUser> context, Exception e) {
     return ResourceProblems.afterFailure(
-        cached,
-        e,
-        why ->
-            ClusterResources.current(client, cached)
-                .ifPresent(user -> status(user, UserState.failed(user, why))));
+        client, cached, e, (user, why) -> status(user, UserState.failed(user, why)));
   }
 
   private UpdateControl<KVUser> status(KVUser user, UserState state) {

@@ -25,10 +25,8 @@ class LayoutTest {
           "api",
               List.of(
                   "java.util.",
-                  "java.math.",
-                  "java.io.IOException",
-                  "java.io.UncheckedIOException",
-                  "com.fasterxml.jackson.",
+                  "com.fasterxml.jackson.annotation.",
+                  "com.fasterxml.jackson.databind.annotation.",
                   "org.jspecify.annotations.",
                   "io.fabric8.crd.generator.annotation.",
                   "io.fabric8.generator.annotation.",
@@ -48,6 +46,17 @@ class LayoutTest {
                   "dev.kvorum.client.http.DurationText",
                   "dev.kvorum.operator.api."));
 
+  /** Further prefixes for the classes of {@code api} that read JSON. The others are plain data. */
+  private static final Map<Path, List<String>> ALLOWED_IN_FILE =
+      Map.of(
+          MAIN.resolve("api/KvorumResource.java"),
+              List.of("com.fasterxml.jackson.databind.JsonNode"),
+          MAIN.resolve("api/LenientReader.java"),
+              List.of(
+                  "com.fasterxml.jackson.", "java.io.IOException", "java.io.UncheckedIOException"),
+          MAIN.resolve("api/Quantities.java"),
+              List.of("com.fasterxml.jackson.", "java.io.IOException", "java.math.BigDecimal"));
+
   private static final Pattern IMPURE =
       Pattern.compile(
           "System\\.(nanoTime|currentTimeMillis|getLogger|getenv|getProperty)|Instant\\.now|\\bThread\\b|Math\\.random|java\\.util\\.concurrent|synchronized");
@@ -62,11 +71,13 @@ class LayoutTest {
       assertFalse(sources.isEmpty(), each.getKey());
       for (Path source : sources) {
         String text = Files.readString(source);
+        List<String> allowed = new ArrayList<>(each.getValue());
+        allowed.addAll(ALLOWED_IN_FILE.getOrDefault(source, List.of()));
         IMPORT
             .matcher(text)
             .results()
             .map(match -> match.group(1))
-            .filter(imported -> each.getValue().stream().noneMatch(imported::startsWith))
+            .filter(imported -> allowed.stream().noneMatch(imported::startsWith))
             .forEach(imported -> wrong.add(source + " uses " + imported));
         if (IMPURE.matcher(text.replaceAll("(?s)/\\*.*?\\*/", "")).find()) {
           wrong.add(source + " is to be pure");

@@ -91,7 +91,12 @@ class WatchesTest {
       store.put("" + key, 500_000);
     }
     var reserved = new LongSummaryStatistics();
-    store.beforeScan = () -> reserved.accept(account.usedBytes());
+    var reservedForPages = new LongSummaryStatistics();
+    store.beforeScan =
+        () -> {
+          reserved.accept(account.usedBytes());
+          reservedForPages.accept(watches.memory().ownPages().used());
+        };
     for (int i = 0; i < 300; i++) {
       start("", ChangeStream::listAndRun);
     }
@@ -102,7 +107,9 @@ class WatchesTest {
       client.expect("listed");
     }
     assertEquals(300 * 13, reserved.getCount(), "no page is read in vain");
-    assertTrue(reserved.getMin() >= WatchMemory.READ_BYTES, reserved::toString);
+    assertTrue(reservedForPages.getMin() >= WatchMemory.READ_BYTES, reservedForPages::toString);
+    // On a heap of this size, only one watch may read at a time.
+    assertTrue(reservedForPages.getMax() < 2L * WatchMemory.READ_BYTES, reservedForPages::toString);
     // One read may overdraw the share when watches that start meanwhile have filled it.
     assertTrue(
         reserved.getMax() <= account.limitBytes() + WatchMemory.READ_BYTES, reserved::toString);

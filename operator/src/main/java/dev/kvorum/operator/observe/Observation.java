@@ -38,30 +38,6 @@ public record Observation(
     SortedMap<Integer, String> unverified,
     Optional<List<NodeWarning>> warnings) {
 
-  /** Without warnings. */
-  public Observation(
-      ObservedState observed,
-      Optional<StatefulSet> set,
-      Optional<ConfigMap> record,
-      SortedMap<Integer, Pod> pods,
-      SortedMap<Integer, PersistentVolumeClaim> claims,
-      SortedMap<Integer, StatusInfo> statuses,
-      Optional<ClusterInfo> cluster,
-      Optional<AdminEndpoint> contact,
-      SortedMap<Integer, String> unverified) {
-    this(
-        observed,
-        set,
-        record,
-        pods,
-        claims,
-        statuses,
-        cluster,
-        contact,
-        unverified,
-        Optional.of(List.of()));
-  }
-
   /** The serial numbers of the certificates that the nodes present, without a leading zero. */
   public Set<String> serials() {
     return statuses.values().stream()

@@ -209,17 +209,7 @@ public record ObservedState(
       boolean emptyDisk,
       Optional<String> clusterId,
       OptionalInt replicasMax,
-      String detail) {
-
-    public NodeStatus(
-        String node, boolean emptyDisk, Optional<String> clusterId, OptionalInt replicasMax) {
-      this(node, emptyDisk, clusterId, replicasMax, "");
-    }
-
-    public NodeStatus(String node, boolean emptyDisk, Optional<String> clusterId) {
-      this(node, emptyDisk, clusterId, OptionalInt.empty());
-    }
-  }
+      String detail) {}
 
   /**
    * The cluster, as reported by a node that reaches the coordinator.

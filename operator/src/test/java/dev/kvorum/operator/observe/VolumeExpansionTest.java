@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -76,7 +77,8 @@ class VolumeExpansionTest {
             new TreeMap<>(),
             Optional.empty(),
             Optional.empty(),
-            new TreeMap<>());
+            new TreeMap<>(),
+            Optional.of(List.of()));
     return VolumeExpansion.minStorageSize(observation, 3).map(Quantity::toString).orElse("none");
   }
 

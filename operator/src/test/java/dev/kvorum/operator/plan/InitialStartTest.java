@@ -40,7 +40,7 @@ class InitialStartTest {
   @Test
   void clusterIsNotFormedWithMoreShardsThanAHeapHolds() {
     PlannerFixture cluster = empty(3);
-    var status = new ObservedState.NodeStatus("n1", true, Optional.empty(), OptionalInt.of(64));
+    var status = new ObservedState.NodeStatus("n1", true, Optional.empty(), OptionalInt.of(64), "");
     cluster.pods.put(
         1,
         new ObservedState.Pod(
@@ -118,7 +118,9 @@ class InitialStartTest {
             false,
             false,
             Optional.empty(),
-            Optional.of(new ObservedState.NodeStatus("n1", false, Optional.empty()))));
+            Optional.of(
+                new ObservedState.NodeStatus(
+                    "n1", false, Optional.empty(), OptionalInt.empty(), ""))));
     Step.Wait wait = (Step.Wait) plannerFixture.next(desired(3));
     assertTrue(wait.because().contains("kubectl exec kv-1 -- kv status"), wait.because());
   }

@@ -109,7 +109,11 @@ final class OperatorSimulation {
         runs
             ? Optional.of(
                 new NodeStatus(
-                    disk.node, !disk.member, disk.member ? Optional.of("c") : Optional.empty()))
+                    disk.node,
+                    !disk.member,
+                    disk.member ? Optional.of("c") : Optional.empty(),
+                    OptionalInt.empty(),
+                    ""))
             : Optional.empty();
     return new Pod(
         pod.template, runs, ready, pod.terminating, pod.stranded, Optional.empty(), told);

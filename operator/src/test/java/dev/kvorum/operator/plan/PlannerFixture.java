@@ -83,7 +83,7 @@ final class PlannerFixture {
         false,
         false,
         Optional.empty(),
-        Optional.of(new NodeStatus(node, false, Optional.of("c"))));
+        Optional.of(new NodeStatus(node, false, Optional.of("c"), OptionalInt.empty(), "")));
   }
 
   static Pod waiting(String template, String node) {
@@ -94,7 +94,7 @@ final class PlannerFixture {
         false,
         false,
         Optional.empty(),
-        Optional.of(new NodeStatus(node, true, Optional.empty())));
+        Optional.of(new NodeStatus(node, true, Optional.empty(), OptionalInt.empty(), "")));
   }
 
   static Pod down(String template, String trouble) {

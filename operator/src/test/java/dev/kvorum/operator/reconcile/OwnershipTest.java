@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
@@ -122,7 +123,8 @@ class OwnershipTest {
             new TreeMap<>(),
             Optional.empty(),
             Optional.empty(),
-            new TreeMap<>()));
+            new TreeMap<>(),
+            Optional.of(List.of())));
   }
 
   private static HasMetadata service(String metadata) {

@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -62,7 +63,8 @@ class RetainedDataTest {
             new TreeMap<>(),
             Optional.empty(),
             Optional.empty(),
-            new TreeMap<>());
+            new TreeMap<>(),
+            Optional.of(List.of()));
     return RetainedData.of(cluster, observation).map(StepOutcome::reason).orElse("");
   }
 

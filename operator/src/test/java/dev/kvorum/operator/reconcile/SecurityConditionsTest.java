@@ -118,6 +118,7 @@ class SecurityConditionsTest {
             new TreeMap<>(Map.of(0, AdminJson.read(status, StatusInfo.class))),
             Optional.empty(),
             Optional.empty(),
-            unverified));
+            unverified,
+            Optional.of(List.of())));
   }
 }

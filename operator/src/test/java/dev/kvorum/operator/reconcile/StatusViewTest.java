@@ -129,7 +129,8 @@ class StatusViewTest {
         new TreeMap<>(),
         Optional.of(info),
         Optional.empty(),
-        new TreeMap<>());
+        new TreeMap<>(),
+        Optional.of(List.of()));
   }
 
   private static ObservedState.Pod pod(boolean isReady, Optional<String> trouble) {

@@ -272,7 +272,8 @@ class StepExecutorTest {
             new TreeMap<>(),
             Optional.empty(),
             Optional.of(node.endpoint()),
-            new TreeMap<>());
+            new TreeMap<>(),
+            Optional.of(List.of()));
     return new StepExecutor(client, new NodeAdminClient(), new ServerSideApply(client), refusals)
         .execute(step, cluster(), observation);
   }

@@ -20,6 +20,7 @@ final class Leader implements Role {
   private final Replication replication;
   private final LeadershipTransfer leadershipTransfer;
   private final Quiescence quiescence;
+  private final QuickestVoters quickestVoters;
 
   /** Index of the entry with which this leadership began. */
   private final long firstIndex;
@@ -38,6 +39,7 @@ final class Leader implements Role {
     replication = new Replication(replicaState, leadershipRounds);
     leadershipTransfer =
         new LeadershipTransfer(replicaState, replication.peers(), leadershipRounds);
+    quickestVoters = new QuickestVoters(replicaState, leadershipRounds, replication.peers());
     quiescence = new Quiescence(replicaState.options.quietAfterNanos(), replicaState.now());
     nextHeartbeat = replicaState.now();
     replication.followMembership();
@@ -250,7 +252,7 @@ final class Leader implements Role {
       transferToFasterDisk();
     }
     replication.checkTimeouts();
-    if (replicaState.now() >= nextHeartbeat) {
+    if (replicaState.now() >= nextHeartbeat || quickestVoters.areLate()) {
       beginHeartbeatRound();
     }
     return this;
@@ -268,13 +270,14 @@ final class Leader implements Role {
   private void beginHeartbeatRound() {
     nextHeartbeat = replicaState.now() + replicaState.options.heartbeatNanos();
     leadershipRounds.begin(replicaState.now());
+
     if (mayQuiesce()) {
       quiescence.ask(leadershipRounds.latest());
       broadcastQuiesce();
       quiescence.beginIfAgreed(peers().values()); // at once if there are no peers
     } else {
       quiescence.withdraw();
-      broadcastHeartbeat();
+      peers().keySet().forEach(this::sendHeartbeat);
     }
     confirmRounds(); // needs no answer if this is the only voter
   }
@@ -385,7 +388,7 @@ final class Leader implements Role {
     int window = MemberRoundTrips.window(replicaState.roundTrips.toMajority());
     if (leadershipRounds.wantsReadRound(window) && hasCommittedInCurrentTerm()) {
       leadershipRounds.beginReadRound(replicaState.now(), replicaState.commit());
-      broadcastHeartbeat();
+      quickestVoters.choose().forEach(this::sendHeartbeat);
       confirmRounds();
     }
     replication.flush();
@@ -400,15 +403,10 @@ final class Leader implements Role {
     return replicaState.members().majority() == 1 && replicaState.isVoter();
   }
 
-  private void broadcastHeartbeat() {
-    peers()
-        .forEach(
-            (id, peer) -> {
-              long commit = Math.min(replicaState.commit(), peer.match());
-              replicaState.outbox.send(
-                  new Heartbeat(
-                      replicaState.to(id), replicaState.term(), commit, leadershipRounds.latest()));
-            });
+  private void sendHeartbeat(long id) {
+    long commit = Math.min(replicaState.commit(), Objects.requireNonNull(peers().get(id)).match());
+    replicaState.outbox.send(
+        new Heartbeat(replicaState.to(id), replicaState.term(), commit, leadershipRounds.latest()));
   }
 
   private void broadcastQuiesce() {
@@ -437,6 +435,9 @@ final class Leader implements Role {
                 voter == replicaState.id
                     ? leadershipRounds.latest()
                     : Objects.requireNonNull(peers().get(voter)).ackedRound());
+    if (confirmed > leadershipRounds.confirmed()) {
+      quickestVoters.confirmed(confirmed);
+    }
     LeadershipRounds.Confirmed done = leadershipRounds.confirm(confirmed);
     for (LeadershipRounds.Read read : done.reads()) {
       if (read.from() == replicaState.id) {

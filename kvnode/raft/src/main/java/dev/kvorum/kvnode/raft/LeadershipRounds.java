@@ -57,6 +57,11 @@ final class LeadershipRounds {
     return confirmedSince;
   }
 
+  /** Whether a round that began at this time or earlier still lacks its majority. */
+  boolean isUnconfirmedSince(long nanos) {
+    return !begun.isEmpty() && begun.getFirst().atNanos() - nanos <= 0;
+  }
+
   long begin(long nowNanos) {
     latest++;
     begun.addLast(new Begun(latest, nowNanos));

@@ -62,10 +62,6 @@ public final class Batch {
     return put(key, value);
   }
 
-  public boolean hasTemporary() {
-    return !temporary.isEmpty();
-  }
-
   /** Whether one of the {@link #changes} comes from {@link #putTemporary}. */
   public boolean isTemporary(int change) {
     return temporary.get(change);

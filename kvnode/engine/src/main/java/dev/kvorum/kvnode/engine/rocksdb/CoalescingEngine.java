@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.MemoryShare;
 import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.View;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
@@ -14,9 +15,10 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Joins batches on the heap, from one with {@linkplain Batch#putTemporary temporary keys} on, so
- * that most of those keys never reach RocksDB. It writes the rest as one batch, so a crash leaves
- * the state of some applied index. A view has that written first.
+ * Joins batches on the heap, and writes them as one batch in the order of the keys. A memtable
+ * takes sorted keys much faster, a key that changes often is written once, and most {@linkplain
+ * Batch#putTemporary temporary keys} never reach RocksDB. A crash leaves the state of some applied
+ * index. A view has the joined batches written first.
  */
 final class CoalescingEngine extends DelegatingEngine {
   /** RocksDB takes so much within a few milliseconds. */
@@ -32,8 +34,13 @@ final class CoalescingEngine extends DelegatingEngine {
   private final BacklogEngine below;
   private final MemoryShare memory;
 
-  // Guarded by this object.
+  /** Gets take only this lock, so that they don't wait while RocksDB takes the joined batches. */
+  private final Object lookups = new Object();
+
+  /** A change needs both this object's monitor and {@link #lookups}; a read needs one of them. */
   private Map<HashedKey, Pending> pending = new HashMap<>();
+
+  /** Guarded by this object. */
   private long bytes;
 
   private volatile long pendingIndex;
@@ -51,7 +58,7 @@ final class CoalescingEngine extends DelegatingEngine {
   @Override
   public Optional<byte[]> get(byte[] key) {
     if (hasPending) {
-      synchronized (this) {
+      synchronized (lookups) {
         Pending found = pending.get(new HashedKey(key));
         if (found != null) {
           return found.change() instanceof Batch.Put put
@@ -71,7 +78,7 @@ final class CoalescingEngine extends DelegatingEngine {
 
   @Override
   public void apply(Batch batch) {
-    if (!(hasPending || batch.hasTemporary()) || !tryJoin(batch)) {
+    if (!tryJoin(batch)) {
       writePending();
       super.apply(batch);
     }
@@ -88,12 +95,14 @@ final class CoalescingEngine extends DelegatingEngine {
       return false;
     }
     long before = bytes;
-    for (int i = 0; i < batch.changes().size(); i++) {
-      add(batch.changes().get(i), batch.isTemporary(i));
+    synchronized (lookups) {
+      for (int i = 0; i < batch.changes().size(); i++) {
+        add(batch.changes().get(i), batch.isTemporary(i));
+      }
+      pendingIndex = batch.appliedIndex();
+      hasPending = true;
     }
     memory.add(bytes - before);
-    pendingIndex = batch.appliedIndex();
-    hasPending = true;
     return true;
   }
 
@@ -125,11 +134,12 @@ final class CoalescingEngine extends DelegatingEngine {
     synchronized (this) {
       if (hasPending) {
         var batch = new Batch(pendingIndex);
-        pending.entrySet().stream()
-            .sorted(Map.Entry.comparingByKey())
-            .forEachOrdered(each -> batch.add(each.getValue().change()));
+        pending.values().forEach(each -> batch.add(each.change()));
+        batch.changes().sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));
         below.applyOrHold(batch);
-        pending = new HashMap<>();
+        synchronized (lookups) {
+          pending = new HashMap<>();
+        }
         memory.add(-bytes);
         bytes = 0;
         hasPending = false;

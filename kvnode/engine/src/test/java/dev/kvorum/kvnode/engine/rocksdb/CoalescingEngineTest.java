@@ -12,6 +12,9 @@ import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.engine.memory.MemoryStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +28,7 @@ class CoalescingEngineTest {
   private final MemoryShare memory = new MemoryShare(() -> LIMIT, heap::addAndGet).remainder();
   private final Engine engine = open();
   private boolean hasRoom = true;
+  private Runnable duringWrite = () -> {};
 
   @Test
   void aKeyThatIsDeletedSoonIsNeverWritten() {
@@ -36,6 +40,31 @@ class CoalescingEngineTest {
     assertEquals(List.of(new Batch.Put(DATA, DATA)), written.getFirst().changes());
     assertEquals(2, written.getFirst().appliedIndex());
     assertEquals(0, heap.get());
+  }
+
+  @Test
+  void batchesAreWrittenAsOneWithTheLastChangeOfEachKeyInTheOrderOfKeys() {
+    engine.apply(new Batch(1).put(DATA, LOCK));
+    engine.apply(new Batch(2).delete(LOCK).put(DATA, DATA));
+    assertEquals(List.of(), written);
+    assertEquals(2, engine.appliedIndex());
+    engine.flush();
+    assertEquals(
+        List.of(new Batch.Delete(LOCK), new Batch.Put(DATA, DATA)), written.getFirst().changes());
+  }
+
+  @Test
+  void aGetDoesNotWaitWhileJoinedBatchesAreWritten() {
+    engine.apply(new Batch(1).put(DATA, DATA));
+    List<Optional<byte[]>> found = new ArrayList<>();
+    duringWrite =
+        () ->
+            found.add(
+                CompletableFuture.supplyAsync(() -> engine.get(DATA))
+                    .orTimeout(30, TimeUnit.SECONDS)
+                    .join());
+    engine.flush();
+    assertArrayEquals(DATA, found.getFirst().orElseThrow());
   }
 
   @Test
@@ -71,6 +100,7 @@ class CoalescingEngineTest {
           @Override
           public void apply(Batch batch) {
             written.add(batch);
+            duringWrite.run();
             super.apply(batch);
           }
 

@@ -18,6 +18,9 @@ public final class DurationText {
 
   private static final int PARTS_MAX = 16;
 
+  /** No number of milliseconds with so many digits is too large. */
+  private static final int WHOLE_DIGITS_MAX = 15;
+
   /** A date plus this doesn't overflow. */
   private static final BigDecimal MILLIS_MAX =
       BigDecimal.valueOf(Duration.ofDays(999_999_999).toMillis());
@@ -29,6 +32,9 @@ public final class DurationText {
    * never becomes 0, which often means no limit.
    */
   public static Optional<Duration> parse(String text) {
+    if (isWholeMillis(text)) {
+      return Optional.of(Duration.ofMillis(Long.parseLong(text, 0, text.length() - 2, 10)));
+    }
     BigDecimal millis = BigDecimal.ZERO;
     Matcher part = PART.matcher(text);
     int end = 0;
@@ -42,6 +48,18 @@ public final class DurationText {
     return millis.compareTo(MILLIS_MAX) > 0
         ? Optional.empty()
         : Optional.of(Duration.ofMillis(millis.setScale(0, RoundingMode.UP).longValueExact()));
+  }
+
+  /** Clients send each request's timeout in this form, which needs no pattern and no decimals. */
+  private static boolean isWholeMillis(String text) {
+    int digits = 0;
+    while (digits < text.length() && text.charAt(digits) >= '0' && text.charAt(digits) <= '9') {
+      digits++;
+    }
+    return digits > 0
+        && digits <= WHOLE_DIGITS_MAX
+        && digits == text.length() - 2
+        && text.endsWith("ms");
   }
 
   private static BigDecimal millisOf(String symbol) {

@@ -14,6 +14,8 @@ class DurationTextTest {
   @CsvSource({
     "0s, 0",
     "500ms, 500",
+    "007ms, 7",
+    "1s5ms, 1005",
     "1h30m, 5400000",
     "1m0s, 60000",
     "1.5s, 1500",
@@ -33,7 +35,21 @@ class DurationTextTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"", "5", "1h30", "1h 30m", "-1s", "1e3s", "1.2.3s", "1M", "9999999999999999999h"})
+      strings = {
+        "",
+        "5",
+        "1h30",
+        "1h 30m",
+        "-1s",
+        "1e3s",
+        "1.2.3s",
+        "1M",
+        "ms",
+        "+5ms",
+        "5mss",
+        "99999999999999999ms",
+        "9999999999999999999h"
+      })
   void otherTextsAreRefused(String text) {
     assertEquals(Optional.empty(), DurationText.parse(text));
   }

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.text.NameSuggestion;
 import dev.kvorum.kvnode.text.WholeNumber;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
@@ -36,10 +37,15 @@ enum BatchField {
   private static final Map<String, BatchField> BY_NAME =
       Arrays.stream(values()).collect(Collectors.toMap(BatchField::slug, Function.identity()));
 
+  private static final BatchField[] ALL = values();
+
   private final String slug;
+
+  private final byte[] slugBytes;
 
   BatchField(String slug) {
     this.slug = slug;
+    slugBytes = slug.getBytes(StandardCharsets.US_ASCII);
   }
 
   /** The name in JSON. */
@@ -53,7 +59,7 @@ enum BatchField {
    */
   Optional<String> read(JsonParser json) throws IOException {
     if (json.nextToken() == JsonToken.VALUE_STRING) {
-      return this == TTL_MS ? Optional.empty() : Optional.of(json.getText());
+      return takesString() ? Optional.of(json.getText()) : Optional.empty();
     }
     if (isNumber() && json.hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
       return WholeNumber.ofFloat(json.getText()).map(Object::toString);
@@ -67,8 +73,23 @@ enum BatchField {
     return isNumber() ? "a whole number" : "a string";
   }
 
+  private boolean takesString() {
+    return this != TTL_MS;
+  }
+
   private boolean isNumber() {
     return this == TTL_MS || this == BY || this == MIN || this == MAX;
+  }
+
+  /** The member whose name these bytes are, if its value may be a string. */
+  static Optional<BatchField> takingString(byte[] bytes, int from, int to) {
+    for (BatchField member : ALL) {
+      byte[] name = member.slugBytes;
+      if (name.length == to - from && Arrays.equals(name, 0, name.length, bytes, from, to)) {
+        return member.takesString() ? Optional.of(member) : Optional.empty();
+      }
+    }
+    return Optional.empty();
   }
 
   /** For a name that is known. */

@@ -22,6 +22,8 @@ enum BatchOperation {
   private static final List<String> SLUGS =
       Arrays.stream(values()).map(BatchOperation::slug).toList();
 
+  private final String slug = name().toLowerCase(Locale.ROOT);
+
   private final Set<BatchField> members =
       EnumSet.of(
           BatchField.OP,
@@ -36,7 +38,7 @@ enum BatchOperation {
   }
 
   String slug() {
-    return name().toLowerCase(Locale.ROOT);
+    return slug;
   }
 
   boolean takes(BatchField member) {

@@ -68,13 +68,19 @@ final class BatchParser {
     if (body[from] != '{') {
       throw new BadLine(FORM);
     }
+    Optional<Map<BatchField, String>> plain = PlainLine.members(body, from, to);
+    return line(plain.isPresent() ? plain.get() : members(body, from, to));
+  }
+
+  /** Reads a line of any form with Jackson. */
+  static Map<BatchField, String> members(byte[] body, int from, int to) throws BadLine {
     try (JsonParser json = open(body, from, to)) {
       json.nextToken();
       Map<BatchField, String> members = members(json);
       if (json.nextToken() != null) {
         throw new BadLine("Something stands behind the object: write one object in each line.");
       }
-      return line(members);
+      return members;
     } catch (JsonProcessingException e) {
       throw new BadLine("It is not JSON: " + Json.summary(e) + ".");
     } catch (IOException e) {

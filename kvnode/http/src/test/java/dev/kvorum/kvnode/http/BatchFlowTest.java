@@ -230,6 +230,21 @@ class BatchFlowTest {
     assertEquals("201 201", statuses(first.get()));
   }
 
+  @Test
+  void aBatchGetsNoMorePlacesThanTheNodeHas() throws Exception {
+    restart(new HttpLimits.Concurrency(100, 4, 1 << 20)); // two lines under way
+    Future<Response> answer = batch("a=1", "b=1", "c=1", "d=1");
+    assertEquals(Set.of("a=1", "b=1"), Set.of(store.next(), store.next()));
+    store.end("a=1", CREATED);
+    assertEquals("c=1", store.next());
+    store.end("b=1", CREATED);
+    assertEquals("d=1", store.next());
+    store.end("c=1", CREATED);
+    store.end("d=1", CREATED);
+    assertEquals("201 201 201 201", statuses(answer.get()));
+    assertEquals(2, store.mostUnderWay());
+  }
+
   /** Single requests have memory of their own. */
   @Test
   void batchesAreRefusedWhileOthersTakeTheMemory() throws Exception {

@@ -55,6 +55,14 @@ class BatchReadsTest {
     }
   }
 
+  /** Small values give their memory back in one sum, which must not be forgotten at the end. */
+  @Test
+  void smallValuesGiveAllTheirMemoryBack() throws IOException {
+    for (int round = 0; round < 300; round++) {
+      assertEquals(List.of("0 1 2 2 3 4"), groupsWithValuesOf(2_500));
+    }
+  }
+
   @Test
   void largeValuesAreReadOneByOne() throws IOException {
     assertEquals(List.of("0 1 2 2 3 4"), groupsWithValuesOf(400_000));

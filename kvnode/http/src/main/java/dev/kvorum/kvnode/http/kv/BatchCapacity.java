@@ -29,6 +29,7 @@ final class BatchCapacity {
 
   private final HeapAccount account;
   private final FairPool lines;
+  private final int linesMax;
 
   /** For values that are read before their answer is due. */
   private final FairPool earlyBytes;
@@ -42,7 +43,7 @@ final class BatchCapacity {
   BatchCapacity(HttpLimits limits, RequestMemory memory) {
     account = memory.account();
     int largeBytesMax = limits.requests().largeBytesMax();
-    int linesMax = Math.max(1, limits.requests().inFlightMax() / 2);
+    linesMax = Math.max(1, limits.requests().inFlightMax() / 2);
     lines =
         memory.pool("batch-lines", PoolSize.ofPlaces(linesMax, linesMax / PoolSize.RESERVE_PART));
     earlyBytes =
@@ -56,21 +57,48 @@ final class BatchCapacity {
   }
 
   /**
-   * Whether a line may be carried out now; then {@link #end} follows for its group.
-   *
-   * @param answerBytes for the values of the group that the line begins
+   * Admits the lines that a batch begins at one moment. It asks the pool once for the places of all
+   * lines, and for each line only when the pool has no room for all. Closing it gives back the
+   * places that no line has taken.
    */
-  boolean tryBegin(int answerBytes) {
-    Requester requester = Requester.current();
-    if (!lines.tryReserve(requester, 1)) {
-      return false;
+  final class Admission implements AutoCloseable {
+    private final Requester requester = Requester.current();
+    private int sparePlaces;
+    private int begun;
+
+    /**
+     * @param linesExpected how many lines may begin at most
+     */
+    Admission(int linesExpected) {
+      // An empty pool grants any amount, also one above its limit.
+      int places = Math.min(linesExpected, linesMax);
+      sparePlaces = places > 1 && lines.tryReserve(requester, places) ? places : 0;
     }
-    if (answerBytes > 0 && !earlyBytes.tryReserve(requester, answerBytes)) {
-      lines.release(requester, 1);
-      return false;
+
+    /**
+     * Whether a line may be carried out now; then {@link #end} follows for its group.
+     *
+     * @param answerBytes for the values of the group that the line begins
+     */
+    boolean tryBegin(int answerBytes) {
+      if (sparePlaces == 0 && lines.tryReserve(requester, 1)) {
+        sparePlaces++;
+      }
+      if (sparePlaces == 0 || (answerBytes > 0 && !earlyBytes.tryReserve(requester, answerBytes))) {
+        return false;
+      }
+      sparePlaces--;
+      begun++;
+      return true;
     }
-    account.add(LINE_BYTES);
-    return true;
+
+    @Override
+    public void close() {
+      account.add((long) LINE_BYTES * begun);
+      if (sparePlaces > 0) {
+        lines.release(requester, sparePlaces);
+      }
+    }
   }
 
   /**
@@ -91,13 +119,16 @@ final class BatchCapacity {
     return responses.subList(0, kept);
   }
 
-  void written(BatchGroup group, HttpResponse response) {
-    if (group.answerBytesMax() > 0) {
-      earlyBytes.release(Requester.current(), bytes(response));
+  /**
+   * @param bytes the sum of {@link #reservedBytes} of responses that the batch no longer holds
+   */
+  void written(int bytes) {
+    if (bytes > 0) {
+      earlyBytes.release(Requester.current(), bytes);
     }
   }
 
-  private int reservedBytes(BatchGroup group, HttpResponse response) {
+  int reservedBytes(BatchGroup group, HttpResponse response) {
     return group.answerBytesMax() > 0 ? bytes(response) : 0;
   }
 

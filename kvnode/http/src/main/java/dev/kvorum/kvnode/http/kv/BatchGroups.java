@@ -18,7 +18,8 @@ final class BatchGroups {
   private record Target(long shard, Class<?> kind) {}
 
   private final BatchOperations operations;
-  private final BatchCapacity capacity;
+  private final BatchCapacity.Admission admission;
+  private final int valueBytesMax;
   private final BatchGroup.Kind reads;
   private final List<BatchGroup> all = new ArrayList<>();
   private final Map<Target, BatchGroup> open = new HashMap<>();
@@ -26,9 +27,14 @@ final class BatchGroups {
   /**
    * @param reads how gets and checks go
    */
-  BatchGroups(BatchOperations operations, BatchCapacity capacity, BatchGroup.Kind reads) {
+  BatchGroups(
+      BatchOperations operations,
+      BatchCapacity.Admission admission,
+      int valueBytesMax,
+      BatchGroup.Kind reads) {
     this.operations = operations;
-    this.capacity = capacity;
+    this.admission = admission;
+    this.valueBytesMax = valueBytesMax;
     this.reads = reads;
   }
 
@@ -40,7 +46,7 @@ final class BatchGroups {
       return tryJoin(known.get(), number, line) ? known : Optional.empty();
     }
     BatchGroup group = target.isPresent() ? shared(line) : single(line);
-    if (!capacity.tryBegin(group.answerBytesMax())) {
+    if (!admission.tryBegin(group.answerBytesMax())) {
       return Optional.empty();
     }
     group.add(number, line);
@@ -50,7 +56,7 @@ final class BatchGroups {
   }
 
   boolean tryJoin(BatchGroup group, int number, BatchLine line) {
-    boolean hasRoom = group.hasRoom(line) && capacity.tryBegin(0);
+    boolean hasRoom = group.hasRoom(line) && admission.tryBegin(0);
     if (hasRoom) {
       group.add(number, line);
     }
@@ -68,7 +74,7 @@ final class BatchGroups {
   }
 
   private BatchGroup single(BatchLine line) {
-    return new BatchGroup(BatchGroup.Kind.SINGLE, line.isRead() ? capacity.valueBytesMax() : 0);
+    return new BatchGroup(BatchGroup.Kind.SINGLE, line.isRead() ? valueBytesMax : 0);
   }
 
   /** Empty if the line has to be carried out alone. */

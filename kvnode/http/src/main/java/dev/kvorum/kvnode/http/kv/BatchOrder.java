@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.http.kv;
 
-import java.nio.ByteBuffer;
+import dev.kvorum.kvnode.engine.HashedKey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -46,9 +46,9 @@ final class BatchOrder {
   BatchOrder(List<byte[]> keys) {
     successors = new int[keys.size()];
     Arrays.fill(successors, NONE);
-    Map<ByteBuffer, Integer> last = new HashMap<>();
+    Map<HashedKey, Integer> last = HashMap.newHashMap(keys.size());
     for (int line = 0; line < successors.length; line++) {
-      Integer earlier = last.put(ByteBuffer.wrap(keys.get(line)), line);
+      Integer earlier = last.put(new HashedKey(keys.get(line)), line);
       if (earlier == null) {
         unblock(line);
       } else {
@@ -69,6 +69,11 @@ final class BatchOrder {
    */
   OptionalInt successor(int line) {
     return successors[line] == NONE ? OptionalInt.empty() : OptionalInt.of(successors[line]);
+  }
+
+  /** How many lines may be carried out now. */
+  int readyLines() {
+    return ready.cardinality();
   }
 
   void begin(int line) {

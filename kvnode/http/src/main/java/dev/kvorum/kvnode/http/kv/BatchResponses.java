@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http.kv;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.Json;
@@ -32,6 +33,10 @@ final class BatchResponses {
 
   private static final int FAILED_FROM = 400;
 
+  // Nearly every line has these members, so their names are encoded only once.
+  private static final SerializedString STATUS = new SerializedString("status");
+  private static final SerializedString ETAG = new SerializedString("etag");
+
   private final OutputStream out;
   private final LineFormat format;
   private final JsonLines lines = new JsonLines();
@@ -52,12 +57,14 @@ final class BatchResponses {
   void write(HttpResponse.Whole response) throws IOException {
     Status status = response.status();
     json.writeStartObject();
-    json.writeNumberField("status", status.code());
+    json.writeFieldName(STATUS);
+    json.writeNumber(status.code());
     for (Header header : response.headers()) {
       if (header == OutcomeResponses.OUTCOME_UNKNOWN) {
         json.writeStringField("outcome", "unknown");
       } else if (header.headerName().equals(HeaderNames.ETAG)) {
-        json.writeStringField("etag", header.get());
+        json.writeFieldName(ETAG);
+        json.writeString(header.get());
       } else if (header.headerName().equals(TimeToLive.HEADER)) {
         json.writeNumberField("ttlMs", Long.parseLong(header.get()));
       } else if (header == HeaderValues.CONTENT_TYPE_OCTET_STREAM

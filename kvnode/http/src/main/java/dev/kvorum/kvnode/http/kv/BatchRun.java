@@ -45,6 +45,9 @@ public final class BatchRun {
   /** Answers are sent at least this often while there are any. */
   private static final long FLUSH_NANOS = Duration.ofMillis(100).toNanos();
 
+  /** Written answers give their memory back in steps of this size, and not line by line. */
+  private static final int RELEASE_STEP_BYTES = 16 << 10;
+
   private static final ThreadFactory THREADS = Thread.ofVirtual().name("kvorum-batch").factory();
 
   private static final HttpResponse.Whole TIMED_OUT =
@@ -69,7 +72,11 @@ public final class BatchRun {
     void release();
   }
 
-  private record Ended(int line, HttpResponse.Whole response, Runnable written) {}
+  /**
+   * @param earlyBytes what the response holds of the memory that its group has reserved
+   * @param written gives back the memory of a line that had no group
+   */
+  private record Ended(int line, HttpResponse.Whole response, int earlyBytes, Runnable written) {}
 
   /**
    * @param postponed reads that have got no answer, and begin again
@@ -94,6 +101,9 @@ public final class BatchRun {
 
   /** The line whose answer is to be written next. */
   private int due;
+
+  /** The memory of answers that are written, until it is given back. */
+  private int writtenBytes;
 
   private long flushedNanos = System.nanoTime();
 
@@ -132,11 +142,26 @@ public final class BatchRun {
   }
 
   private void beginLines(Executor threads) {
-    if (isGrouping && underWay > GROUPED_REFILL) {
+    if ((isGrouping && underWay > GROUPED_REFILL) || isOver()) {
       return;
     }
-    var groups = new BatchGroups(operations, capacity, reads);
-    while (underWay < UNDER_WAY_MAX && !isOver()) {
+    List<BatchGroup> groups;
+    try (var admission =
+        capacity.new Admission(Math.min(UNDER_WAY_MAX - underWay, order.readyLines()))) {
+      groups =
+          group(new BatchGroups(operations, admission, capacity.valueBytesMax(), reads), threads);
+    }
+    isGrouping = false;
+    for (BatchGroup group : groups) {
+      isGrouping |= group.kind() != BatchGroup.Kind.SINGLE;
+      Executor thread = group.lines().size() == lines.size() ? Runnable::run : threads;
+      thread.execute(() -> ended.add(carryOut(group)));
+    }
+  }
+
+  /** Puts the ready lines into groups. The due line begins at once if it finds no room there. */
+  private List<BatchGroup> group(BatchGroups groups, Executor threads) {
+    while (underWay < UNDER_WAY_MAX) {
       OptionalInt next = order.next();
       if (next.isEmpty()) {
         break;
@@ -153,12 +178,7 @@ public final class BatchRun {
         addRepeatedReads(line, group.get(), groups);
       }
     }
-    isGrouping = false;
-    for (BatchGroup group : groups.all()) {
-      isGrouping |= group.kind() != BatchGroup.Kind.SINGLE;
-      Executor thread = group.lines().size() == lines.size() ? Runnable::run : threads;
-      thread.execute(() -> ended.add(carryOut(group)));
-    }
+    return groups.all();
   }
 
   private void begin(int line) {
@@ -183,14 +203,21 @@ public final class BatchRun {
   }
 
   private GroupEnd carryOut(BatchGroup group) {
+    List<HttpResponse.Whole> responses =
+        capacity.end(group, operations.answers(group, lineDeadlineNanos()));
     List<Integer> numbers = group.numbers();
     List<Ended> answered = new ArrayList<>(numbers.size());
-    for (HttpResponse.Whole response :
-        capacity.end(group, operations.answers(group, lineDeadlineNanos()))) {
-      count(group.lines().get(answered.size()), response);
-      answered.add(
-          new Ended(
-              numbers.get(answered.size()), response, () -> capacity.written(group, response)));
+    try (RequestUsage.Lines counted = usage.lines()) {
+      for (HttpResponse.Whole response : responses) {
+        BatchLine line = group.lines().get(answered.size());
+        counted.add(line.kind(), line.key(), line.valueBytes(), response);
+        answered.add(
+            new Ended(
+                numbers.get(answered.size()),
+                response,
+                capacity.reservedBytes(group, response),
+                () -> {}));
+      }
     }
     return new GroupEnd(answered, numbers.subList(answered.size(), numbers.size()));
   }
@@ -204,7 +231,7 @@ public final class BatchRun {
             () -> operations.answer(operation, lineDeadlineNanos()),
             deadlines.batchNanos());
     count(operation, response);
-    return new Ended(line, response, () -> capacity.dueWritten(operation, response));
+    return new Ended(line, response, 0, () -> capacity.dueWritten(operation, response));
   }
 
   private long lineDeadlineNanos() {
@@ -261,10 +288,11 @@ public final class BatchRun {
       Ended answer = answers[due] == null ? answered(due, TIMED_OUT) : answers[due];
       metrics.lineAnswered(lines.get(due).kind(), answer.response().status().code());
       responses.write(answer.response());
-      answer.written().run();
+      release(answer);
       answers[due] = null;
       due++;
     }
+    releaseWrittenBytes();
     long now = System.nanoTime();
     if (now - deadlines.batchNanos() > deadlines.reading().toNanos()) {
       throw new CloseConnectionException("the client takes too long to read the answer to a batch");
@@ -289,20 +317,36 @@ public final class BatchRun {
 
   private Ended answered(int line, HttpResponse.Whole response) {
     count(lines.get(line), response);
-    return new Ended(line, response, () -> {});
+    return new Ended(line, response, 0, () -> {});
   }
 
   private void releaseUnwritten() {
-    ended.forEach(group -> group.answered().forEach(each -> each.written().run()));
+    ended.forEach(group -> group.answered().forEach(this::release));
     for (Ended answer : answers) {
       if (answer != null) {
-        answer.written().run();
+        release(answer);
       }
     }
+    releaseWrittenBytes();
     memory.release();
   }
 
+  private void release(Ended answer) {
+    answer.written().run();
+    writtenBytes += answer.earlyBytes();
+    if (writtenBytes >= RELEASE_STEP_BYTES) {
+      releaseWrittenBytes();
+    }
+  }
+
+  private void releaseWrittenBytes() {
+    capacity.written(writtenBytes);
+    writtenBytes = 0;
+  }
+
   private void count(BatchLine line, HttpResponse.Whole response) {
-    usage.lineAnswered(line.kind(), line.key(), line.valueBytes(), response);
+    try (RequestUsage.Lines counted = usage.lines()) {
+      counted.add(line.kind(), line.key(), line.valueBytes(), response);
+    }
   }
 }

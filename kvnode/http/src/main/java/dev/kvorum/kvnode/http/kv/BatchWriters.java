@@ -1,11 +1,11 @@
 package dev.kvorum.kvnode.http.kv;
 
+import dev.kvorum.kvnode.engine.HashedKey;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
-import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -38,10 +38,10 @@ record BatchWriters(KeyValueStore store, Supplier<Optional<ClusterState>> cluste
    * repeat, and each try of a condition with several ETags for a new line.
    */
   static void requireRepeatable(List<BatchLine> lines, BatchBody body) {
-    Set<ByteBuffer> keys = new HashSet<>();
+    Set<HashedKey> keys = HashSet.newHashSet(lines.size());
     for (int i = 0; i < lines.size(); i++) {
       BatchLine line = lines.get(i);
-      if (!keys.add(ByteBuffer.wrap(line.key()))) {
+      if (!keys.add(new HashedKey(line.key()))) {
         throw body.refusal(
             ProblemType.BAD_BODY,
             i,

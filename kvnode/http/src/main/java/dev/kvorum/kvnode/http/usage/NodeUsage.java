@@ -64,8 +64,9 @@ public final class NodeUsage {
     totals.add(tenant.user(), counts);
   }
 
-  void addKey(String keyspace, byte[] key, Counts counts) {
-    current().keys().add(keyspace, key, counts);
+  /** The busiest keys of the current period. */
+  HotKeys hotKeys() {
+    return current().keys();
   }
 
   /** It names all its keys, as {@code key64}. */

@@ -102,15 +102,37 @@ public final class RequestUsage {
 
   /** Counts and logs a request for one key that has its {@link #answer}. */
   public void keyAnswered(RequestKind kind, byte[] key, HttpResponse response) {
-    recordKey(kind, key, bodyBytes, response);
+    recordKey(node.usage().hotKeys(), kind, key, bodyBytes, response);
   }
 
-  /** The first line is the request itself; each further one counts as another. */
-  public void lineAnswered(RequestKind kind, byte[] key, int valueBytes, HttpResponse response) {
-    int requests = hasLines.getAndSet(true) ? 1 : 0;
-    charge(requests, 0);
-    node.usage().add(tenant, new Counts(requests, 0, recordRefusal(response)));
-    recordKey(kind, key, valueBytes, response);
+  /** Begins to count lines of a batch that have ended together. */
+  public Lines lines() {
+    return new Lines();
+  }
+
+  /** Counts and logs lines on one thread. Closing it charges the user for all of them at once. */
+  public final class Lines implements AutoCloseable {
+    private final HotKeys hotKeys = node.usage().hotKeys();
+    private int count;
+    private int refusals;
+
+    private Lines() {}
+
+    public void add(RequestKind kind, byte[] key, int valueBytes, HttpResponse response) {
+      count++;
+      refusals += recordRefusal(response);
+      recordKey(hotKeys, kind, key, valueBytes, response);
+    }
+
+    /** The first line of a batch is the request itself; each further one counts as another. */
+    @Override
+    public void close() {
+      if (count > 0) {
+        int requests = hasLines.getAndSet(true) ? count : count - 1;
+        charge(requests, 0);
+        node.usage().add(tenant, new Counts(requests, 0, refusals));
+      }
+    }
   }
 
   /**
@@ -118,13 +140,15 @@ public final class RequestUsage {
    */
   public void transactionEnded(Transaction transaction, List<HttpResponse.Whole> responses) {
     endPauses();
-    for (int i = 0; i < responses.size(); i++) {
-      Transaction.Op operation = transaction.operations().get(i);
-      lineAnswered(
-          operation instanceof Command.Write write ? RequestKind.of(write) : RequestKind.GET,
-          operation.key(),
-          operation.valueBytes(),
-          responses.get(i));
+    try (Lines counted = lines()) {
+      for (int i = 0; i < responses.size(); i++) {
+        Transaction.Op operation = transaction.operations().get(i);
+        counted.add(
+            operation instanceof Command.Write write ? RequestKind.of(write) : RequestKind.GET,
+            operation.key(),
+            operation.valueBytes(),
+            responses.get(i));
+      }
     }
   }
 
@@ -245,16 +269,16 @@ public final class RequestUsage {
     return refusals;
   }
 
-  private void recordKey(RequestKind kind, byte[] key, long receivedBytes, HttpResponse response) {
+  private void recordKey(
+      HotKeys hotKeys, RequestKind kind, byte[] key, long receivedBytes, HttpResponse response) {
     // A user without the right could guess a hidden key by its count, or flood the log of writes.
     if (keyspace.isEmpty() || response.status().code() == FORBIDDEN) {
       return;
     }
-    node.usage()
-        .addKey(
-            tenant.keyspace(),
-            key,
-            new Counts(1, receivedBytes + valueBytes(response), refusals(response)));
+    hotKeys.add(
+        tenant.keyspace(),
+        key,
+        new Counts(1, receivedBytes + valueBytes(response), refusals(response)));
     if (kind != RequestKind.GET && logsWrites()) {
       node.writes().add(KeyText.of(key).addTo(newLine(kind.label(), response), "key"));
     }

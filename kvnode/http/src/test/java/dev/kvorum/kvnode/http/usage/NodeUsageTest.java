@@ -26,7 +26,7 @@ class NodeUsageTest {
   void aKeyWithTwoPercentOfTheLoadStandsOutAndNamesStayBounded() {
     for (int i = 0; i < 100_000; i++) {
       usage.add(new Tenant("user" + i, "default"), ONE);
-      usage.addKey("default", (i % 50 == 49 ? "hot" : "key" + i).getBytes(UTF_8), ONE);
+      usage.hotKeys().add("default", (i % 50 == 49 ? "hot" : "key" + i).getBytes(UTF_8), ONE);
     }
     TopInfo report = usage.report();
     TopInfo.KeyRow first = report.keys().getFirst();

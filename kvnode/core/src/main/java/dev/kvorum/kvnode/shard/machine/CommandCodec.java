@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -326,15 +327,17 @@ public final class CommandCodec {
   }
 
   private static WriteGroup group(List<Transaction.Op> operations, Optional<RequestId> named) {
-    if (!operations.stream().allMatch(Command.Write.class::isInstance)) {
-      throw new IllegalArgumentException("a group of writes that has others");
+    List<Command.Write> writes = new ArrayList<>(operations.size());
+    for (Transaction.Op operation : operations) {
+      if (!(operation instanceof Command.Write write)) {
+        throw new IllegalArgumentException("a group of writes that has others");
+      }
+      writes.add(write);
     }
     if (named.filter(IdempotencyKey.class::isInstance).isPresent()) {
       throw new IllegalArgumentException("a group of writes with an idempotency key");
     }
-    return new WriteGroup(
-        operations.stream().map(Command.Write.class::cast).toList(),
-        named.map(WriterRequest.class::cast));
+    return new WriteGroup(writes, named.map(WriterRequest.class::cast));
   }
 
   /** Feeds an encoded command without its stamp and forward id to a digest. */

@@ -54,10 +54,8 @@ record LockingProcessor(
 
   /** Leaves out the keys of other shards, and those that are locked. */
   private Outcome.OfWrite apply(WriteGroup group) {
-    List<Command.Write> served =
-        group.writes().stream()
-            .filter(write -> own.contains(write.hash()) && !isBlocked(write))
-            .toList();
+    List<Command.Write> served = new ArrayList<>(group.writes());
+    served.removeIf(write -> !own.contains(write.hash()) || isBlocked(write));
     return served.isEmpty() ? new Outcome.Locked() : commands.apply(group, served);
   }
 

@@ -2,12 +2,12 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.HashedKey;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +32,7 @@ final class VersionedValues {
   private final LongSupplier nextVersion;
 
   /** The values that the current batch has written, encoded; empty for a deleted key. */
-  private final Map<ByteBuffer, Optional<byte[]>> inBatch = new HashMap<>();
+  private final Map<HashedKey, Optional<byte[]>> inBatch = new HashMap<>();
 
   private long earliestRowMillis = StoredValue.NEVER;
 
@@ -212,7 +212,7 @@ final class VersionedValues {
   private long delete(byte[] key, ChangedRow.Removal removal, long nowMillis, Batch batch) {
     byte[] engineKey = EngineKeys.data(key);
     batch.delete(engineKey);
-    inBatch.put(ByteBuffer.wrap(engineKey), Optional.empty());
+    inBatch.put(new HashedKey(engineKey), Optional.empty());
     return changed(new ChangedRow(removal, nowMillis, key), batch);
   }
 
@@ -226,7 +226,7 @@ final class VersionedValues {
 
   /** The stored value of a key as of the last command, whether it has expired or not. */
   Optional<byte[]> find(byte[] engineKey) {
-    Optional<byte[]> written = inBatch.get(ByteBuffer.wrap(engineKey));
+    Optional<byte[]> written = inBatch.get(new HashedKey(engineKey));
     return written != null ? written : engine.get(engineKey);
   }
 
@@ -277,7 +277,7 @@ final class VersionedValues {
     byte[] engineKey = EngineKeys.data(key);
     byte[] encoded = value.encode();
     batch.put(engineKey, encoded);
-    inBatch.put(ByteBuffer.wrap(engineKey), Optional.of(encoded));
+    inBatch.put(new HashedKey(engineKey), Optional.of(encoded));
   }
 
   /** Stores a row of a backup with its version; a repeat changes nothing. */

@@ -32,6 +32,9 @@ final class Applier {
   private boolean suspended;
   private boolean waiting;
 
+  /** The engine's answer when it was last asked for room. RocksDB is slow to answer. */
+  private boolean hadRoom = true;
+
   Applier(long replica, ReplicaContext context, StateMachine machine) {
     this.replica = replica;
     wal = context.wal();
@@ -71,12 +74,16 @@ final class Applier {
    * delays the heartbeats of all shards on the node.
    */
   boolean canApply() {
-    return hasWork() && !waiting && machine.engine().hasRoom();
+    if (!hasWork() || waiting) {
+      return false;
+    }
+    hadRoom = machine.engine().hasRoom();
+    return hadRoom;
   }
 
   /** Whether committed entries wait until the engine has room. */
   boolean isEngineFull() {
-    return hasWork() && !machine.engine().hasRoom();
+    return hasWork() && !hadRoom && !machine.engine().hasRoom();
   }
 
   /** The next entry may have become ready to apply. */

@@ -120,10 +120,9 @@ public final class Router implements KeyValueStore {
 
   @Override
   public OptionalLong groupOf(String keyspace, byte[] key) {
-    return map.allows(FeatureLevel.WRITE_GROUPS)
-        ? map.locate(keyspace, PartitionKey.hash(key)).stream()
-            .mapToLong(ShardDescriptor::id)
-            .findFirst()
+    Optional<ShardDescriptor> shard = map.locate(keyspace, PartitionKey.hash(key));
+    return shard.isPresent() && map.allows(FeatureLevel.WRITE_GROUPS)
+        ? OptionalLong.of(shard.get().id())
         : OptionalLong.empty();
   }
 
@@ -149,10 +148,12 @@ public final class Router implements KeyValueStore {
             ? Collections.emptyIterator()
             : sendGroup(keyspace, new WriteGroup(leftOut, group.writer()), deadlineNanos)
                 .iterator();
-    return writes.stream()
-        .map(each -> each instanceof Outcome.OfWrite written ? written : others.next())
-        .map(each -> inDoubt(request, each))
-        .toList();
+    List<Outcome.OfWrite> outcomes = new ArrayList<>(writes.size());
+    for (Outcome each : writes) {
+      outcomes.add(
+          inDoubt(request, each instanceof Outcome.OfWrite written ? written : others.next()));
+    }
+    return outcomes;
   }
 
   /** A lost attempt of the group may have applied a write that is refused now, or has moved. */

@@ -14,9 +14,11 @@ public record WriteGroup(List<Write> writes, Optional<WriterRequest> writer) imp
   /** Throws {@link IllegalArgumentException} for writes that need an entry of their own. */
   public WriteGroup {
     writes = List.copyOf(writes);
-    boolean fit =
-        writes.stream().noneMatch(write -> write instanceof Touch || write.requestId().isPresent());
-    if (writes.isEmpty() || !fit) {
+    boolean fit = !writes.isEmpty();
+    for (Write write : writes) {
+      fit &= !(write instanceof Touch) && write.requestId().isEmpty();
+    }
+    if (!fit) {
       throw new IllegalArgumentException(
           "a group has puts, adds and deletions without request ids");
     }

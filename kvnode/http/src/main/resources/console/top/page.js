@@ -46,6 +46,7 @@ function cards(/** @type {Top} */ top) {
   const actions = segmented("Sort by", ["Requests", "Bytes", "Refusals"], usage.sort, sortBy);
   return [
     card({ title: "Users", note: "in the last minute", actions }, rowTable("User", top.users, top)),
+    refusalCard(top),
     card({ title: "Keyspaces" }, rowTable("Keyspace", top.keyspaces, top)),
     top.keys.length
       ? card({ title: "Keys", note: "with at least these counts" }, keyTable(top))
@@ -61,6 +62,23 @@ function rowTable(/** @type {string} */ title, /** @type {Row[]} */ rows, /** @t
     ...countColumns(top),
   ];
   return table(`Table of ${title.toLowerCase()}s`, columns, rows, ({ name }) => name);
+}
+
+function refusalCard(/** @type {Top} */ { users }) {
+  const rows = users.flatMap(({ name, refusalsByLimit }) =>
+    Object.entries(refusalsByLimit).map(([limit, count]) => ({ name, limit, count })),
+  );
+  if (!rows.length) return nothing;
+  /** @type {import('../ui/content.js').Column<(typeof rows)[number]>[]} */
+  const columns = [
+    { title: "User", cell: ({ name }) => html`<strong>${clipped(name)}</strong>` },
+    { title: "Limit", cell: ({ limit }) => limit },
+    { title: "Refusals", kind: "number", cell: ({ count }) => badge(number(count), "warning") },
+  ];
+  return card(
+    { title: "Limits", note: "at which requests were refused" },
+    table("Table of limits", columns, rows, ({ name, limit }) => `${name} ${limit}`),
+  );
 }
 
 function keyTable(/** @type {Top} */ top) {

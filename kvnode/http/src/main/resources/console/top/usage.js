@@ -6,7 +6,11 @@ import { session } from "../app/session.js";
 
 /**
  * @typedef {{ requests: number, bytes: number, refusals: number }} Counts
- * @typedef {{ name: string, counts: Counts, holds: Record<string, number> }} Row
+ * @typedef {object} Row
+ * @property {string} name
+ * @property {Counts} counts
+ * @property {Record<string, number>} holds
+ * @property {Record<string, number>} refusalsByLimit
  * @typedef {{ keyspace: string, key?: string, key64?: string, counts: Counts }} KeyRow
  * @typedef {object} Top
  * @property {number} seconds

@@ -88,8 +88,9 @@ class AllPagesTest {
     String top =
         """
         {"seconds":60,"missingNodes":["3"],
-         "users":[{"name":"reports",%1$s,"holds":{"request-bytes":3145728,"watches":60}}],
-         "keyspaces":[{"name":"default",%1$s,"holds":{}}],
+         "users":[{"name":"reports",%1$s,"holds":{"request-bytes":3145728,"watches":60},
+                   "refusalsByLimit":{"large-writes":12}}],
+         "keyspaces":[{"name":"default",%1$s,"holds":{},"refusalsByLimit":{}}],
          "keys":[{"keyspace":"default","key":"<img src=x>%2$s",%1$s},{"keyspace":"default",%1$s}]}"""
             .formatted(
                 "\"counts\":{\"requests\":54000,\"bytes\":220000000,\"refusals\":12}",
@@ -99,6 +100,7 @@ class AllPagesTest {
     shoot("top", "Not counted: demo-3", "busy");
     browser.awaitText("<img src=x>");
     browser.awaitText("A key that you may not read");
+    browser.awaitText("large-writes");
     assertEquals(List.of(), browser.texts("main img"));
 
     node.proxy().answer("GET /admin/top?sort=bytes", Answer.json(top.replace("reports", "videos")));

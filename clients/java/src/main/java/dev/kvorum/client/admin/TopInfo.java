@@ -29,10 +29,21 @@ public record TopInfo(
    * A user or a keyspace.
    *
    * @param holds what it has of each pool now: bytes if the pool's name ends so, else places
+   * @param refusalsByLimit those of its refusals that came from a limit, by the limit's name
    */
-  public record Row(String name, Counts counts, Map<String, Long> holds) {
+  public record Row(
+      String name, Counts counts, Map<String, Long> holds, Map<String, Long> refusalsByLimit) {
+    /** A row that has met no limit. */
+    public Row(String name, Counts counts, Map<String, Long> holds) {
+      this(name, counts, holds, Map.of());
+    }
+
     Row(JsonMembers json) {
-      this(json.text("name"), new Counts(json.object("counts")), json.longsByName("holds"));
+      this(
+          json.text("name"),
+          new Counts(json.object("counts")),
+          json.longsByName("holds"),
+          json.longsByName("refusalsByLimit"));
     }
   }
 

@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.heap.TenantLedger;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
@@ -146,7 +147,7 @@ public final class SnapshotScans {
                               shard,
                               memory,
                               deadlineNanos)))
-          .orElseGet(() -> new ScanResult.Refused(new Outcome.Busy()));
+          .orElseGet(() -> new ScanResult.Refused(new Outcome.Busy(Limit.SNAPSHOT_READ)));
     }
 
     private ShardScan scan(
@@ -156,7 +157,7 @@ public final class SnapshotScans {
       return calls.send(List.of(call), left).getFirst() instanceof CutReply.Page(byte[] encoded)
               && memory.add(2 * encoded.length)
           ? ReplyCodec.scan(encoded)
-          : new ShardScan.Refused(new Outcome.Busy());
+          : new ShardScan.Refused(new Outcome.Busy(Limit.SNAPSHOT_READ));
     }
 
     private Optional<Outcome.Refusal> take(long deadlineNanos) {
@@ -165,7 +166,7 @@ public final class SnapshotScans {
       try {
         return place.await(deadlineNanos)
             ? cut(pools.pauses(), place, deadlineNanos)
-            : Optional.of(new Outcome.Busy());
+            : Optional.of(new Outcome.Busy(Limit.OPEN_SNAPSHOTS));
       } finally {
         if (taken.isEmpty()) {
           place.close();
@@ -179,7 +180,7 @@ public final class SnapshotScans {
      */
     private Optional<Outcome.Refusal> cut(
         FairPool pauses, FairPool.Turn place, long deadlineNanos) {
-      Outcome.Refusal last = new Outcome.Busy();
+      Outcome.Refusal last = new Outcome.Busy(Limit.SNAPSHOT_PAUSES);
       FairPool.Turn pause = pauses.enqueue(Requester.current(), 1);
       try {
         while (pause.await(deadlineNanos)) {
@@ -213,7 +214,7 @@ public final class SnapshotScans {
       } catch (CutRefusedException e) {
         return Optional.of(
             e.reason() == CutRefusedException.Reason.IN_USE
-                ? new Outcome.Busy()
+                ? new Outcome.Busy(Limit.SNAPSHOT_PAUSES)
                 : new Outcome.NoLeader());
       }
     }

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.control.ClusterControl.AdminRequest;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.UserCommand;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +50,7 @@ public final class UserRequests {
    */
   public Result change(LongFunction<UserCommand> command) {
     if (!awaitTurn()) {
-      return notDone(new Outcome.Busy());
+      return notDone(new Outcome.Busy(Limit.USER_CHANGES));
     }
     try {
       Result result = attempt(command);

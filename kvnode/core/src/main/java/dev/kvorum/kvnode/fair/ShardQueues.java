@@ -4,9 +4,12 @@ import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,17 +82,28 @@ public final class ShardQueues {
    * Sends a write when it is its turn; empty if that takes over three quarters of its time. A later
    * start would likely end with an unknown outcome.
    */
-  public Optional<List<Outcome.OfWrite>> send(
+  public List<Outcome.OfWrite> send(
       String keyspace, Command command, long deadlineNanos, Supplier<List<Outcome.OfWrite>> write) {
     Optional<ShardDescriptor> shard =
         isShared() ? map.locate(keyspace, command.hash()) : Optional.empty();
     return shard.isEmpty()
-        ? Optional.of(write.get())
-        : largeWrites.send(
-            command,
-            deadlineNanos,
-            () ->
-                byShard.computeIfAbsent(shard.get().id(), OfShard::new).send(deadlineNanos, write));
+        ? write.get()
+        : largeWrites
+            .send(
+                command,
+                deadlineNanos,
+                () ->
+                    Optional.of(
+                        byShard
+                            .computeIfAbsent(shard.get().id(), OfShard::new)
+                            .send(deadlineNanos, write)
+                            .orElseGet(() -> refused(command, Limit.SHARD_WRITES))))
+            .orElseGet(() -> refused(command, Limit.LARGE_WRITES));
+  }
+
+  private static List<Outcome.OfWrite> refused(Command command, Limit limit) {
+    return Collections.nCopies(
+        command instanceof WriteGroup group ? group.writes().size() : 1, new Outcome.Busy(limit));
   }
 
   /** Otherwise no write waits. */

@@ -176,6 +176,9 @@ public final class FeatureLevel {
   /** Fenced shards keep their surviving replicas, from which their successors are filled. */
   public static final int SURVIVORS = 6;
 
+  /** A node that refuses the request of another node says which limit it has reached. */
+  public static final int NAMED_LIMITS = 6;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 6;
 

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.watch;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.io.IOException;
@@ -94,7 +95,7 @@ public final class ChangeStream implements AutoCloseable {
     Clock clock = keyspace.context().clock();
     try (var turn = watches.memory().cursorChecks().enqueue(requester, WatchMemory.READER_BYTES)) {
       if (!turn.await(clock.nanos() + WatchedKeyspace.REQUEST_NANOS)) {
-        return Optional.of(new ChangesResult.Refused(new Outcome.Busy()));
+        return Optional.of(new ChangesResult.Refused(new Outcome.Busy(Limit.WATCH_MEMORY)));
       }
       long deadline = clock.nanos() + WatchedKeyspace.REQUEST_NANOS;
       return present.positions().stream()

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.http;
 import dev.kvorum.kvnode.http.auth.CrossSiteFilter;
 import dev.kvorum.kvnode.http.common.AnswerMemory;
 import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.Service;
 import dev.kvorum.kvnode.http.common.ThrownResponses;
 import dev.kvorum.kvnode.http.common.ValueMemory;
@@ -12,6 +13,7 @@ import dev.kvorum.kvnode.http.kv.EventWriter;
 import dev.kvorum.kvnode.http.kv.KvPath;
 import dev.kvorum.kvnode.http.kv.WatchService;
 import dev.kvorum.kvnode.http.metrics.Metrics;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
@@ -37,13 +39,7 @@ final class HttpRequestHandler implements Handler {
     this.service = service;
     this.metrics = metrics;
     int inFlightMax = resources.limits().requests().inFlightMax();
-    places =
-        new RequestPlaces(
-            resources.memory(),
-            inFlightMax,
-            "The node answers "
-                + inFlightMax
-                + " requests at a time: send this one again a little later.");
+    places = new RequestPlaces(resources.memory(), inFlightMax, Limit.REQUESTS_IN_FLIGHT);
     responses = resources.responseMemory();
     adminKeys = resources.keys();
   }
@@ -72,7 +68,7 @@ final class HttpRequestHandler implements Handler {
     HttpResponse httpResponse;
     try (var memory = new AnswerMemory(values)) {
       connection.admitTo(inFlight, memory);
-      httpResponse = memory.keepOrRefuse(answer(request, connection));
+      httpResponse = keepOrRefuse(answer(request, connection), memory, request);
       httpExchange.send(httpResponse);
     }
     if (httpResponse.headers().contains(EventWriter.CONTENT_TYPE)) {
@@ -86,10 +82,31 @@ final class HttpRequestHandler implements Handler {
     httpExchange.discardBody();
   }
 
+  /** The services of keyspaces log their own refusals, with the user. This logs all others. */
+  private HttpResponse keepOrRefuse(
+      HttpResponse answer, AnswerMemory memory, ServerRequest request) {
+    HttpResponse kept = memory.keepOrRefuse(answer);
+    if (kept instanceof HttpResponse.Whole(_, _, _, Optional<Problem> problem)
+        && kept.reachedLimit().isPresent()
+        && (!isForKeyspace(request) || answer.reachedLimit().isEmpty())) {
+      metrics
+          .refusals()
+          .add(
+              problem.orElseThrow(),
+              "port " + request.localPeer().port(),
+              request.remotePeer().address());
+    }
+    return kept;
+  }
+
+  private static boolean isForKeyspace(ServerRequest request) {
+    return isBelow(KvPath.ROOT, request) || isBelow(WatchService.ROOT, request);
+  }
+
   private HttpResponse answer(ServerRequest request, TrackedConnection connection) {
     try {
       // The services of keyspaces admit a request when they know its user.
-      if (!isBelow(KvPath.ROOT, request) && !isBelow(WatchService.ROOT, request)) {
+      if (!isForKeyspace(request)) {
         connection.admit();
       }
       return guard.refusalOrPreflight(request).orElseGet(() -> service.answer(request));

@@ -103,7 +103,10 @@ final class Listener {
             limits.requests().connectionsMax());
     var connections =
         new Connections(
-            limits.timeouts(), listenAddress.tls().orElse(ClientSocket.Plain::new), memory);
+            limits.timeouts(),
+            listenAddress.tls().orElse(ClientSocket.Plain::new),
+            memory,
+            metrics.refusals());
     var httpRequestHandler = new HttpRequestHandler(guard, service, metrics, resources);
     var server =
         WebServer.builder()

@@ -91,11 +91,15 @@ final class PortServices {
     var throttle = new UserThrottle();
     metrics.watchUsers(usage::totals, throttle::throttledUsers);
     writeLog = new WriteLog(options.tracing().writeLog(), clock, metrics::writeLogDropped);
-    // Users' refusals have a log of their own, whose kinds strangers can't use up.
+
     var filter =
         new UsageFilter(
             new Accounting(
-                usage, new RateLimiter(clock, cluster::state), throttle, writeLog, new AuditLog()));
+                usage,
+                new RateLimiter(clock, cluster::state),
+                throttle,
+                writeLog,
+                metrics.refusals()));
     Gate.Guarded kv =
         KvService.of(
             new MeteredStore(store, metrics),

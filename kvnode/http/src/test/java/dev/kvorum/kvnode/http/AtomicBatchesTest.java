@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -168,7 +169,7 @@ class AtomicBatchesTest {
 
   @Test
   void aBatchWithoutLinesIsNoWrite() throws IOException {
-    SERVERS.store.writes = Optional.of(Outcome.Busy::new);
+    SERVERS.store.writes = Optional.of(() -> new Outcome.Busy(Limit.REPLICA_QUEUE));
     assertEquals("{\"lines\":0,\"failed\":0}\n", batch("", "\n\n").text());
   }
 

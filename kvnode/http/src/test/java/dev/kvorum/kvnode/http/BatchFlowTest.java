@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpOptions;
 import dev.kvorum.kvnode.http.metrics.Metrics;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -113,7 +114,7 @@ class BatchFlowTest {
     store.end("b=1", CREATED);
     store.end("a=1", CREATED);
     assertEquals("a=2", store.next());
-    store.end("a=2", new Outcome.Busy()); // certain: it is not applied later
+    store.end("a=2", new Outcome.Busy(Limit.REPLICA_QUEUE)); // certain: it is not applied later
     assertEquals("a=3", store.next());
     store.end("a=3", CREATED);
     assertEquals("201 503 201 201", statuses(answer.get()));
@@ -169,7 +170,7 @@ class BatchFlowTest {
     store.end("a=1", CREATED);
     store.end("b=1", CREATED);
     assertEquals("201 503 201", statuses(answer.get()));
-    assertTrue(answer.get().text().contains("the time of the batch was over"));
+    assertTrue(answer.get().text().contains("\"limit\":\"batch-time\""));
     assertTrue(store.begun.isEmpty());
   }
 

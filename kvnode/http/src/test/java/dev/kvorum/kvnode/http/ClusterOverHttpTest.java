@@ -19,6 +19,7 @@ import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.meta.StepCompleted;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.CopyProgress;
 import dev.kvorum.kvnode.shard.route.NodeControl.SafeToStop;
@@ -374,7 +375,7 @@ class ClusterOverHttpTest {
     Response unknown = servers.admin("PUT /admin/keyspaces/default", "{\"shards\":4}");
     problem(504, "GET /admin/cluster", unknown);
     assertEquals("unknown", unknown.header("kvorum-outcome"));
-    cluster.forcedOutcome = Optional.of(new Outcome.Busy());
+    cluster.forcedOutcome = Optional.of(new Outcome.Busy(Limit.REPLICA_QUEUE));
     problem(
         503, "Nothing was done", servers.admin("PUT /admin/keyspaces/default", "{\"shards\":4}"));
   }

@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.Checkout;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.ProblemType;
+import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.kv.BatchRun;
 import dev.kvorum.kvnode.http.kv.DeletionParameters;
 import dev.kvorum.kvnode.http.kv.ScanParameters;
@@ -15,6 +16,7 @@ import dev.kvorum.kvnode.log.RealDisk;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.log.WalOptions;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -42,6 +44,25 @@ class DocsTest {
             .map(type -> type.slug() + " " + type.status().code())
             .collect(Collectors.toCollection(TreeSet::new));
     assertEquals(real, documented);
+  }
+
+  @Test
+  void everyLimitOfARefusalIsDocumentedWithItsTextsAndNoOther() throws IOException {
+    List<String> documented =
+        Files.readAllLines(Checkout.file("docs/reference/refusals.md")).stream()
+            .filter(line -> line.startsWith("| `"))
+            .map(line -> line.split(" ?\\| ?"))
+            .map(cells -> String.join(" / ", cells[1], cells[3], cells[4]).replace('`', '\''))
+            .toList();
+    assertEquals(
+        Stream.of(Limit.values())
+            .map(limit -> "'%s' / %s / %s".formatted(limit.label(), limit.cause(), limit.remedy()))
+            .toList(),
+        documented);
+    assertTrue(
+        Files.readString(Checkout.file("docs/reference/refusals.md"))
+            .contains(
+                new String(Problems.busy(Limit.LARGE_WRITES).body(), StandardCharsets.UTF_8)));
   }
 
   @Test

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.http.common.Json;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import java.io.IOException;
@@ -124,7 +125,7 @@ class RangeDeletionOverHttpTest {
   @Test
   void failuresSayWhetherSomethingMayBeDeleted() throws IOException {
     assertEquals(404, SERVERS.client("DELETE /kv/nowhere?prefix=b").status());
-    assertFailure(503, "", new Outcome.Busy());
+    assertFailure(503, "", new Outcome.Busy(Limit.REPLICA_QUEUE));
     assertFailure(504, "unknown", new Outcome.Unknown());
     assertFailure(500, "unknown", new Outcome.Created(1));
   }

@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.kv.ScanCursor;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import java.io.EOFException;
@@ -119,7 +120,8 @@ class ScanOverHttpTest {
 
   @Test
   void aRefusedFirstPageIsAnsweredAsSuch() throws IOException {
-    SERVERS.store.pages = _ -> Optional.of(new ScanResult.Refused(new Outcome.Busy()));
+    SERVERS.store.pages =
+        _ -> Optional.of(new ScanResult.Refused(new Outcome.Busy(Limit.REPLICA_QUEUE)));
     Response response = SERVERS.client("GET /kv/default");
     assertEquals(503, response.status());
     assertEquals("1", response.header("retry-after"));

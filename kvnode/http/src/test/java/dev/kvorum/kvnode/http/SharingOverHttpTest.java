@@ -23,14 +23,17 @@ import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.RaiseLevel;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.FakeClock;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,6 +95,61 @@ class SharingOverHttpTest {
   }
 
   @Test
+  void theResponseTheLineTheLogTheMetricAndTopNameEachLimit() throws IOException {
+    Map<String, Long> expected = new TreeMap<>();
+    try (var audit = new CapturedLog("audit")) {
+      for (Limit limit : Limit.values()) {
+        servers.ports.store.writes = Optional.of(() -> new Outcome.Busy(limit));
+        String put = "{\"key\":\"a\",\"value\":\"x\"}\n";
+        List<String> problems =
+            List.of(
+                send(shop, "PUT /kv/default/a", "x").text(),
+                send(shop, "POST /kv/default?atomic=true", put).text(),
+                send(shop, "POST /kv/default", put).text().lines().findFirst().orElseThrow());
+        for (String text : problems) {
+          JsonNode problem = Json.parse(text.getBytes(StandardCharsets.UTF_8));
+          assertEquals("urn:kvorum:problem:busy", problem.path("type").asText(), text);
+          assertEquals(limit == Limit.UNKNOWN ? "" : limit.label(), problem.path("limit").asText());
+          assertTrue(problem.path("detail").asText().endsWith(limit.remedy()), text);
+        }
+        assertFalse(audit.with("default\" limit=" + limit.label()).isEmpty(), limit.label());
+        expected.put(limit.label(), (long) problems.size());
+      }
+    }
+    String metrics = servers.ports.admin("GET /metrics").text();
+    for (Limit limit : Limit.values()) {
+      assertTrue(
+          metrics.contains("kvorum_refusals_total{limit=\"%s\",} 3.0".formatted(limit.label())),
+          limit.label());
+    }
+    assertEquals(expected, top("").users().getFirst().refusalsByLimit());
+    assertEquals(expected, top("").keyspaces().getFirst().refusalsByLimit());
+  }
+
+  @Test
+  void refusalsOfOtherTypesNameTheirLimitsToo() throws IOException {
+    Map<Outcome.OfWrite, String> limits =
+        Map.of(
+            new Outcome.QuotaExceeded(), "keyspace-quota",
+            new Outcome.MemoryFull(), "memory-engine",
+            new Outcome.DiskFull(), "disk-space",
+            new Outcome.IdempotencyTableFull(), "retry-records",
+            new Outcome.IdempotencyTableFull(Limit.USER_RETRY_RECORDS), "user-retry-records",
+            new Outcome.NoLeader(), "");
+    for (var each : limits.entrySet()) {
+      servers.ports.store.writes = Optional.of(each::getKey);
+      assertEquals(each.getValue(), limitOf(send(shop, "PUT /kv/default/a", "x")));
+    }
+    limit("{\"bytesPerSecond\":1}");
+    send(shop, "PUT /kv/default/a", "12345");
+    assertEquals("user-byte-rate", limitOf(send(shop, "GET /kv/default/a", "")));
+  }
+
+  private static String limitOf(Response response) {
+    return Json.parse(response.body()).path("limit").asText();
+  }
+
+  @Test
   void theMetricsOfAUserEndWithIt() throws IOException {
     send(shop, "POST /kv/default", BATCH);
     assertTrue(
@@ -115,7 +173,7 @@ class SharingOverHttpTest {
       assertEquals(429, send(shop, "GET /watch/default", "").status());
       assertEquals(
           List.of(
-              "refused reason=rate-limited count=1 address=127.0.0.1 about=\"user shop in keyspace default\""),
+              "refused reason=rate-limited count=1 address=127.0.0.1 about=\"user shop in keyspace default\" limit=user-request-rate"),
           audit.with("rate-limited count=1 "));
     }
     assertEquals(

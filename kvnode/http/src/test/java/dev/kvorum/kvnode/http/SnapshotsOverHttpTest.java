@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.http.RawConnection.Response;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import java.io.IOException;
@@ -83,7 +84,7 @@ class SnapshotsOverHttpTest {
 
   @Test
   void refusalsHaveTheirStatus() throws IOException {
-    store.pages = _ -> Optional.of(new ScanResult.Refused(new Outcome.Busy()));
+    store.pages = _ -> Optional.of(new ScanResult.Refused(new Outcome.Busy(Limit.REPLICA_QUEUE)));
     assertEquals(503, servers.client(SNAPSHOT).status());
     store.pages = _ -> Optional.of(new ScanResult.Refused(new Outcome.FeatureNotEnabled()));
     assertEquals(501, servers.client(SNAPSHOT).status());

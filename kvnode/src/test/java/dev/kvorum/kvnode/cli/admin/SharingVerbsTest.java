@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.cli.Typed;
 import dev.kvorum.kvnode.http.TestServers;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.io.IOException;
+import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,6 +32,14 @@ class SharingVerbsTest {
         "default 1 0.0 1 B 0 a\\x1b\\x0a",
         top.out().lines().toList().getLast().replaceAll(" +", " "));
     assertTrue(top.err().contains("node 1 is not counted"), top.err());
+  }
+
+  @Test
+  void topNamesTheLimitsThatUsersHaveMet() throws IOException {
+    servers.store.writes = Optional.of(() -> new Outcome.Busy(Limit.LOG_MEMORY));
+    servers.client("PUT /kv/default/a", "x");
+    String top = run(0, "top").out().replaceAll(" +", " ");
+    assertTrue(top.endsWith("\nUSER LIMIT REFUSALS\n(anonymous) log-memory 1\n"), top);
   }
 
   @Test

@@ -29,7 +29,8 @@ import picocli.CommandLine.Option;
       "  kv top --json | jq -r '.users[0].name'",
       "",
       "All nodes are added up. Each line of a batch is a request. REFUSALS got 403, 429, 503 or 507.",
-      "HOLDS is what requests occupy now. A key that you may not read is (hidden)."
+      "HOLDS is what requests occupy now. A key that you may not read is (hidden).",
+      "If users were refused at limits, the last table names each LIMIT."
     })
 public final class Top implements Callable<Integer> {
   private static final int KEY_CHARS_MAX = 100;
@@ -48,7 +49,7 @@ public final class Top implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "10",
       description =
-          "Rows of each table, besides those that hold something. Default: ${DEFAULT-VALUE}.")
+          "Rows of each table, besides those that hold something or have met a limit. Default: ${DEFAULT-VALUE}.")
   private int limit;
 
   @Mixin private AdminTarget target;
@@ -91,7 +92,18 @@ public final class Top implements Callable<Integer> {
             "the last " + top.seconds() + " s\n",
             rows("USER", top.users(), top.seconds()),
             rows("KEYSPACE", top.keyspaces(), top.seconds()))
-        + (top.keys().isEmpty() ? "" : "\n" + keys);
+        + (top.keys().isEmpty() ? "" : "\n" + keys)
+        + refusals(top.users());
+  }
+
+  /** Empty if no user has met a limit. */
+  private static String refusals(List<TopInfo.Row> users) {
+    var table = new TextTable("USER", "LIMIT", "REFUSALS");
+    for (TopInfo.Row user : users) {
+      user.refusalsByLimit()
+          .forEach((limit, count) -> table.row(user.name(), limit, String.valueOf(count)));
+    }
+    return users.stream().allMatch(user -> user.refusalsByLimit().isEmpty()) ? "" : "\n" + table;
   }
 
   private static String rows(String title, List<TopInfo.Row> rows, int seconds) {

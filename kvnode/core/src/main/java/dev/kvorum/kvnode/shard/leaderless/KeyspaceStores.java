@@ -18,7 +18,6 @@ import dev.kvorum.kvnode.shard.route.ReadGroup;
 import dev.kvorum.kvnode.shard.route.RecordReserve;
 import dev.kvorum.kvnode.shard.route.Snapshot;
 import dev.kvorum.kvnode.shard.transaction.TransactionCoordinator;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -71,10 +70,7 @@ public record KeyspaceStores(
         () -> records.write(keyspace, sent, deadlineNanos, () -> sendOne(write, deadlineNanos));
     return !queues.isShared()
         ? recorded.get()
-        : queues
-            .send(keyspace, sent, deadlineNanos, () -> List.of(recorded.get()))
-            .map(List::getFirst)
-            .orElseGet(Outcome.Busy::new);
+        : queues.send(keyspace, sent, deadlineNanos, () -> List.of(recorded.get())).getFirst();
   }
 
   @Override
@@ -97,13 +93,11 @@ public record KeyspaceStores(
     KeyValueStore store = of(keyspace);
     Function<WriteGroup, List<Outcome.OfWrite>> write =
         some -> sendGroup(() -> store.writeGroup(keyspace, some, deadlineNanos), deadlineNanos);
-    return queues
-        .send(
-            keyspace,
-            group,
-            deadlineNanos,
-            () -> records.writeGroup(keyspace, group, deadlineNanos, write))
-        .orElseGet(() -> Collections.nCopies(group.writes().size(), new Outcome.Busy()));
+    return queues.send(
+        keyspace,
+        group,
+        deadlineNanos,
+        () -> records.writeGroup(keyspace, group, deadlineNanos, write));
   }
 
   @Override
@@ -160,7 +154,7 @@ public record KeyspaceStores(
   private <T extends Outcome> List<T> sendGroup(Supplier<List<T>> request, long deadlineNanos) {
     return retries.send(
         request,
-        all -> !all.isEmpty() && Collections.frequency(all, new Outcome.Busy()) == all.size(),
+        all -> !all.isEmpty() && all.stream().allMatch(Outcome.Busy.class::isInstance),
         deadlineNanos);
   }
 }

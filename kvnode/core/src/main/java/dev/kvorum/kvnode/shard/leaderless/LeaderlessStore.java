@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
@@ -83,7 +84,7 @@ public final class LeaderlessStore implements KeyValueStore {
     }
     if (!map.allows(FeatureLevel.LEADERLESS)) {
       // The cluster uses it, so this node will soon be prepared.
-      return Optional.of(new Outcome.Busy());
+      return Optional.of(new Outcome.Busy(Limit.FEATURE_LEVEL));
     }
     return command instanceof Command.Put && map.isFull(keyspace)
         ? Optional.of(new Outcome.QuotaExceeded())
@@ -115,7 +116,8 @@ public final class LeaderlessStore implements KeyValueStore {
   /** Stores rows of a backup in a loading shard, which must own all of them. */
   public Outcome.OfWrite load(long shard, List<BackupRow> rows, long deadlineNanos) {
     if (!map.allows(FeatureLevel.FILLS)) {
-      return new Outcome.Busy(); // the cluster uses it, so this node will soon be prepared
+      return new Outcome.Busy(
+          Limit.FEATURE_LEVEL); // the cluster uses it, so this node will soon be prepared
     }
     return RequestRetry.of(
             router.retries(), () -> map.shard(shard).filter(found -> found.settings().loading()))

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.RequestRetry;
 import java.util.List;
@@ -62,8 +63,8 @@ final class QuorumLoad implements RequestRetry.Request<ShardDescriptor, Outcome.
     if (failure instanceof ReplicaReply.MemoryFull) {
       return Optional.of(new Outcome.MemoryFull());
     }
-    return failure instanceof ReplicaReply.Busy
-        ? Optional.of(new Outcome.Busy())
+    return failure instanceof ReplicaReply.Busy(Limit limit)
+        ? Optional.of(new Outcome.Busy(limit))
         : Optional.empty();
   }
 

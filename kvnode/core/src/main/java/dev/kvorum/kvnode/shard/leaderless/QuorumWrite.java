@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
 import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.RequestRetry.Attempt;
 import dev.kvorum.kvnode.shard.route.RequestRetry.Request;
@@ -67,7 +68,8 @@ final class QuorumWrite implements Request<ShardDescriptor, Outcome.OfWrite> {
   @Override
   public Attempt<Outcome.OfWrite> send(ShardDescriptor shard, int attempt, long deadlineNanos) {
     if (CoordinatorContext.firstOwnedBy(shard, keys).size() < keys.size()) {
-      return new Attempt.Done<>(mayBeStored ? new Outcome.Unknown() : new Outcome.Busy(), false);
+      return new Attempt.Done<>(
+          mayBeStored ? new Outcome.Unknown() : new Outcome.Busy(Limit.SHARD_SPLIT), false);
     }
     ReplicaNodes nodes =
         ReplicaNodes.of(shard, context.node().self(), PartitionKey.hash(keys.getFirst()));
@@ -88,7 +90,7 @@ final class QuorumWrite implements Request<ShardDescriptor, Outcome.OfWrite> {
       rows = withVersionsAbove(knownTime, deadlineNanos);
     }
     return rows.isEmpty()
-        ? new Attempt.Done<>(new Outcome.Busy(), true)
+        ? new Attempt.Done<>(new Outcome.Busy(Limit.VERSION_CLOCK), true)
         : store(shard, nodes, context.attemptUntil(deadlineNanos));
   }
 
@@ -154,8 +156,10 @@ final class QuorumWrite implements Request<ShardDescriptor, Outcome.OfWrite> {
     if (!mayBeStored && failures.stream().anyMatch(ReplicaReply.MemoryFull.class::isInstance)) {
       return new Attempt.Done<>(new Outcome.MemoryFull(), true);
     }
-    if (!mayBeStored && failures.stream().anyMatch(ReplicaReply.Busy.class::isInstance)) {
-      return new Attempt.Done<>(new Outcome.Busy(), true);
+    for (ReplicaReply failure : failures) {
+      if (!mayBeStored && failure instanceof ReplicaReply.Busy(Limit limit)) {
+        return new Attempt.Done<>(new Outcome.Busy(limit), true);
+      }
     }
     long full = failures.stream().filter(ReplicaReply.Full.class::isInstance).count();
     return nodes.voters().size() - full < round.needed()

@@ -4,10 +4,12 @@ import dev.kvorum.kvnode.leaderless.Round;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.ReadGroup;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -69,12 +71,11 @@ final class ReadRepair {
     ReplicaRequest.Store store = context.copy(shard, rows, deadlineNanos);
     var round = new Round<ReplicaReply>(behind, nodes.majority() - holders.size());
     List<ReplicaReply> failures = context.calls().askAll(round, _ -> store, deadlineNanos);
-    boolean isBusy =
-        failures.stream()
-            .anyMatch(why -> why instanceof ReplicaReply.Busy || why instanceof ReplicaReply.Full);
+    Optional<Limit> reached =
+        failures.stream().flatMap(failure -> failure.reachedLimit().stream()).findFirst();
     refusal =
-        isBusy
-            ? new Outcome.Busy()
+        reached.isPresent()
+            ? new Outcome.Busy(reached.get())
             : new Outcome.NoQuorum(holders.size() + round.answers().size(), nodes.voters().size());
     return round.hasEnough();
   }

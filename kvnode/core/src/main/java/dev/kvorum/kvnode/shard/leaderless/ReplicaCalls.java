@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.leaderless.Round;
 import dev.kvorum.kvnode.peer.PeerResponse;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.route.DeadlineWatch;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.shard.route.RequestTrace;
@@ -194,7 +195,7 @@ public final class ReplicaCalls {
   private static ReplicaReply reply(PeerResponse response) {
     return switch (response) {
       case PeerResponse.Replied(byte[] payload) -> decode(payload);
-      case PeerResponse.Busy _ -> new ReplicaReply.Busy();
+      case PeerResponse.Busy _ -> new ReplicaReply.Busy(Limit.PEER_QUEUE);
       case PeerResponse.NotTaken _ -> ReplicaReply.unavailable();
       case PeerResponse.Lost _ -> new ReplicaReply.Unknown();
     };

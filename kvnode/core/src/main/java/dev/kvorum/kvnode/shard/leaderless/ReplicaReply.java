@@ -6,8 +6,10 @@ import dev.kvorum.kvnode.shard.machine.KeyJournal;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The answer of one replica of a leaderless shard. As bytes, little-endian: u8 kind, then the
@@ -48,7 +50,7 @@ sealed interface ReplicaReply {
    */
   record InEpoch(long epoch) implements Rejection {}
 
-  record Busy() implements Rejection {}
+  record Busy(Limit limit) implements Rejection {}
 
   /** The replica has no room for the write. */
   sealed interface Full extends Rejection {}
@@ -74,6 +76,17 @@ sealed interface ReplicaReply {
   byte ENTRIES = 10;
   byte GAP = 11;
   byte FOUND_SEVERAL = 12;
+  byte BUSY_AT_LIMIT = 13;
+
+  /** Empty unless the replica has refused the request at a limit. */
+  default Optional<Limit> reachedLimit() {
+    return switch (this) {
+      case Busy(Limit limit) -> Optional.of(limit);
+      case DiskFull _ -> Optional.of(Limit.DISK_SPACE);
+      case MemoryFull _ -> Optional.of(Limit.MEMORY_ENGINE);
+      default -> Optional.empty();
+    };
+  }
 
   default byte[] encode() {
     return switch (this) {
@@ -95,7 +108,8 @@ sealed interface ReplicaReply {
       }
       case Gap(JournalPosition end) -> end.encode(begin(GAP)).done();
       case InEpoch(long epoch) -> begin(IN_EPOCH).u64(epoch).done();
-      case Busy _ -> begin(BUSY).done();
+      case Busy(Limit limit) when limit == Limit.UNKNOWN -> begin(BUSY).done();
+      case Busy(Limit limit) -> begin(BUSY_AT_LIMIT).u8(limit.number()).done();
       case DiskFull _ -> begin(DISK_FULL).done();
       case MemoryFull _ -> begin(MEMORY_FULL).done();
       case Unknown _ -> begin(UNKNOWN).done();
@@ -127,7 +141,8 @@ sealed interface ReplicaReply {
                   WireBuffer.list(in, JournalEntry::decode), JournalPosition.decode(in)));
       case GAP -> new Gap(JournalPosition.decode(in));
       case IN_EPOCH -> new InEpoch(in.getLong());
-      case BUSY -> new Busy();
+      case BUSY -> new Busy(Limit.UNKNOWN);
+      case BUSY_AT_LIMIT -> new Busy(Limit.ofNumber(in.get()));
       case DISK_FULL -> new DiskFull();
       case MEMORY_FULL -> new MemoryFull();
       case UNKNOWN -> new Unknown();

@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.shard.machine.RegisterCommand;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterReader;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
@@ -80,15 +81,16 @@ public final class ReplicaService implements RequestHandler {
 
   /** Replaces a reply that a node of an older version doesn't know. */
   private ReplicaReply forSender(ReplicaReply reply) {
-    return reply instanceof ReplicaReply.MemoryFull && !host.map().allows(FeatureLevel.BUDGETS)
-        ? new ReplicaReply.Busy()
-        : reply;
+    boolean isTooNew =
+        reply instanceof ReplicaReply.MemoryFull && !host.map().allows(FeatureLevel.BUDGETS)
+            || reply instanceof ReplicaReply.Busy && !host.map().allows(FeatureLevel.NAMED_LIMITS);
+    return isTooNew ? new ReplicaReply.Busy(Limit.UNKNOWN) : reply;
   }
 
   /** Replies even if the engine fails: without a reply the sender waits for its deadline. */
   private void reply(ReplicaRequest request, Reply reply) {
     try {
-      answer(request, answer -> reply.send(answer.encode()));
+      answer(request, answer -> reply.send(forSender(answer).encode()));
     } catch (RuntimeException e) {
       reply.send(ReplicaReply.unavailable().encode());
       throw e;
@@ -161,7 +163,7 @@ public final class ReplicaService implements RequestHandler {
             host.clock().nanos() + store.remainingMillis() * NANOS_PER_MILLI,
             result -> end.accept(reply(result, new RegisterReader(replica.machine()))));
     if (!replica.offer(write)) {
-      end.accept(new ReplicaReply.Busy());
+      end.accept(new ReplicaReply.Busy(Limit.REPLICA_QUEUE));
     }
   }
 
@@ -170,7 +172,9 @@ public final class ReplicaService implements RequestHandler {
       case WriteResult.Ended(Outcome.Replaced _) -> new ReplicaReply.Stored();
       case WriteResult.Ended(Outcome.Unknown _) -> new ReplicaReply.Unknown();
       case WriteResult.Ended(Outcome.MemoryFull _) -> new ReplicaReply.MemoryFull();
-      case WriteResult.Ended _ -> new ReplicaReply.Busy();
+      case WriteResult.Ended(Outcome.Busy(Limit limit)) -> new ReplicaReply.Busy(limit);
+      // The write has waited for the replica until its deadline, or until the replica has ended.
+      case WriteResult.Ended _ -> new ReplicaReply.Busy(Limit.REPLICA_QUEUE);
       case WriteResult.KeyNotInShard _ -> new ReplicaReply.InEpoch(reader.epoch());
       case WriteResult.NotLeader _ -> ReplicaReply.unavailable();
     };
@@ -239,7 +243,7 @@ public final class ReplicaService implements RequestHandler {
       return host.limit()
           .read(() -> read.apply(reader), READ_NANOS)
           .map(found -> found.map(reply).orElseGet(() -> new ReplicaReply.InEpoch(reader.epoch())))
-          .orElseGet(ReplicaReply.Busy::new);
+          .orElseGet(() -> new ReplicaReply.Busy(Limit.ENGINE_READS));
     } catch (EngineException e) {
       if (e.isDamage() || (e.reason() == EngineException.Reason.CLOSED && replica.hasEnded())) {
         return ReplicaReply.unavailable();

@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
@@ -57,7 +58,7 @@ final class ChangeReader {
     var reader = new PageReader(covered, request);
     Optional<ShardChanges> page = reader.read();
     if (!request.hasRoomFor(reader.bytes)) {
-      return answered(new ChangesResult.Refused(new Outcome.Busy()));
+      return answered(new ChangesResult.Refused(new Outcome.Busy(Limit.WATCH_MEMORY)));
     }
     return machine.isStillIn(shard.get()) && reader.isValidWith(index.watermarks())
         ? page

@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.shard.machine.command.Proposal;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import java.util.ArrayList;
@@ -89,7 +90,11 @@ record LockingProcessor(
 
   private Optional<Outcome.OfWrite> obstacleOrFull(Proposal proposal) {
     return obstacle(proposal)
-        .or(() -> tables.isFull() ? Optional.of(new Outcome.Busy()) : Optional.empty());
+        .or(
+            () ->
+                tables.isFull()
+                    ? Optional.of(new Outcome.Busy(Limit.LOCK_TABLE))
+                    : Optional.empty());
   }
 
   private Outcome.OfWrite prepare(TransactionStep.Prepare prepare) {

@@ -13,6 +13,7 @@ import dev.kvorum.kvnode.shard.machine.command.KeyAccess;
 import dev.kvorum.kvnode.shard.machine.command.Proposal;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.time.Duration;
@@ -110,7 +111,7 @@ final class LockQueue {
       keep(next, placeOf(next), now);
       mayRelease |= next.byAge().isPresent();
     } else {
-      write.end(new Outcome.Busy());
+      write.end(new Outcome.Busy(Limit.LOCK_QUEUE));
     }
   }
 

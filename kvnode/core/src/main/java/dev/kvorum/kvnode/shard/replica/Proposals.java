@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.shard.machine.ShardCommand;
 import dev.kvorum.kvnode.shard.machine.ShardCommandCodec;
 import dev.kvorum.kvnode.shard.machine.StampClock;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.time.Duration;
@@ -97,10 +98,12 @@ final class Proposals implements StateMachine.Applied {
   void take(PendingWrite write, long now) {
     if (!core.acceptsProposals() || isForAnotherTerm(write)) {
       write.end(new WriteResult.NotLeader(leaderNode()));
-    } else if (writes.size() >= context.limits().queuedMax()
-        || isTooMuchForTheLog(write)
-        || context.entries().isFull()) {
-      write.end(new Outcome.Busy());
+    } else if (writes.size() >= context.limits().queuedMax()) {
+      write.end(new Outcome.Busy(Limit.REPLICA_QUEUE));
+    } else if (isTooMuchForTheLog(write)) {
+      write.end(new Outcome.Busy(Limit.LOG_SIZE));
+    } else if (context.entries().isFull()) {
+      write.end(new Outcome.Busy(Limit.LOG_MEMORY));
     } else if (write.isOver(now)) {
       write.end(
           new Outcome.NoLeader()); // the client timed out, and the write certainly didn't happen

@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.raft.RestoredState;
 import dev.kvorum.kvnode.raft.StartOptions;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -370,7 +371,7 @@ final class ReplicaDriver {
         if (admission.admits(write, core, now)) {
           lockQueue.take(write, now);
         } else {
-          write.end(new Outcome.Busy());
+          write.end(new Outcome.Busy(Limit.DISK_SPACE));
         }
       }
       case PendingRead read -> {
@@ -413,7 +414,7 @@ final class ReplicaDriver {
     if (install.isStateMissing()) {
       read.end(new ReadResult.Refused(new Outcome.NoLeader()));
     } else if (reads.size() >= context.limits().queuedMax()) {
-      read.end(new ReadResult.Refused(new Outcome.Busy()));
+      read.end(new ReadResult.Refused(new Outcome.Busy(Limit.REPLICA_QUEUE)));
     } else {
       reads.add(read, core, now);
     }

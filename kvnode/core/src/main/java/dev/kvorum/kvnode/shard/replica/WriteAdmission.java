@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.shard.machine.Footprint;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -78,7 +79,7 @@ final class WriteAdmission {
       ReplicatedShare.Part part, long bytes, Outcome.Refusal whenFull) {
     return switch (hasFollowers() ? part.checkEverywhere(bytes) : part.checkHere(bytes)) {
       case FITS -> Optional.empty();
-      case BUSY -> Optional.of(new Outcome.Busy());
+      case BUSY -> Optional.of(new Outcome.Busy(Limit.BORROWED_MEMORY));
       case FULL -> Optional.of(whenFull);
     };
   }

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.shard.replica;
 import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.shard.machine.ShardView;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.time.Duration;
@@ -91,7 +92,7 @@ public final class WriteHold {
     } else if (waiting.size() < queuedMax) {
       waiting.add(write);
     } else {
-      write.end(new Outcome.Busy());
+      write.end(new Outcome.Busy(Limit.REPLICA_QUEUE));
     }
   }
 

@@ -7,7 +7,10 @@ import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
+import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
@@ -86,12 +89,10 @@ public final class ForwardHandler implements RequestHandler {
       case FindRecord find ->
           replyFromThread(request, reply, () -> encode(shard.find(find.lookup(), deadline)));
       case Reads reads ->
-          replyFromThread(
-              request, reply, () -> ReplyCodec.encode(shard.readGroup(reads.group(), deadline)));
+          replyFromThread(request, reply, () -> encode(shard.readGroup(reads.group(), deadline)));
       case Scan scan -> replyFromThread(request, reply, () -> scan(scan, deadline));
       case Changes changes ->
-          replyFromThread(
-              request, reply, () -> ReplyCodec.encode(shard.changes(changes.request(), deadline)));
+          replyFromThread(request, reply, () -> encode(shard.changes(changes.request(), deadline)));
       case StopCheck check ->
           replyFromThread(
               request,
@@ -122,7 +123,7 @@ public final class ForwardHandler implements RequestHandler {
       boolean lacksMemory = page instanceof ShardScan.Refused(Outcome.Busy _) && memory.isShort();
       return lacksMemory || page instanceof ShardScan.Unavailable && shards.size() == 1
           ? notServedHere(scan)
-          : ReplyCodec.encode(page);
+          : encode(page);
     }
   }
 
@@ -151,7 +152,7 @@ public final class ForwardHandler implements RequestHandler {
         write.diskSpace(),
         deadline,
         RequestTrace.current(),
-        end -> reply.send(ReplyCodec.encode(forSender(end)), UNKNOWN));
+        end -> reply.send(encode(forSender(end)), UNKNOWN));
   }
 
   /**
@@ -161,7 +162,8 @@ public final class ForwardHandler implements RequestHandler {
   private WriteResult forSender(WriteResult end) {
     if (end instanceof WriteResult.Ended(Outcome.MemoryFull _)
         && !map.allows(FeatureLevel.BUDGETS)) {
-      return new WriteResult.Ended(new Outcome.Busy()); // the sender may not know that outcome
+      return new WriteResult.Ended(
+          new Outcome.Busy(Limit.MEMORY_ENGINE)); // the sender may not know that outcome
     }
     return end instanceof WriteResult.Ended(Outcome.NoLeader _)
         ? new WriteResult.NotLeader(OptionalLong.empty())
@@ -204,7 +206,40 @@ public final class ForwardHandler implements RequestHandler {
     };
   }
 
+  private byte[] encode(WriteResult end) {
+    return end instanceof WriteResult.Ended(Outcome.Busy busy) && namesLimits()
+        ? ReplyCodec.encodeWithLimit(busy)
+        : ReplyCodec.encode(end);
+  }
+
+  /** A group of reads is refused as a whole, by a single outcome. */
+  private byte[] encode(List<Outcome.OfRead> reads) {
+    return reads.size() == 1 && reads.getFirst() instanceof Outcome.Busy busy && namesLimits()
+        ? ReplyCodec.encodeWithLimit(busy)
+        : ReplyCodec.encode(reads);
+  }
+
+  private byte[] encode(ShardScan page) {
+    return page instanceof ShardScan.Refused(Outcome.Busy busy) && namesLimits()
+        ? ReplyCodec.encodeWithLimit(busy)
+        : ReplyCodec.encode(page);
+  }
+
+  private byte[] encode(ShardChanges changes) {
+    return changes instanceof ShardChanges.Answered(ChangesResult.Refused(Outcome.Busy busy))
+            && namesLimits()
+        ? ReplyCodec.encodeWithLimit(busy)
+        : ReplyCodec.encode(changes);
+  }
+
+  private boolean namesLimits() {
+    return map.allows(FeatureLevel.NAMED_LIMITS);
+  }
+
   private byte[] encode(ShardRead read) {
+    if (read instanceof ShardRead.Answered(Outcome.Busy busy) && namesLimits()) {
+      return ReplyCodec.encodeWithLimit(busy);
+    }
     return map.allows(FeatureLevel.DEADLINE_CHECKS)
         ? ReplyCodec.encodeWithDeadline(read)
         : ReplyCodec.encode(read);

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.RowMerge;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ShardRows;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import java.util.ArrayList;
@@ -128,7 +129,7 @@ final class LocalScan {
     var draft = new PageBuilder(request);
     for (int from = 0; from < shards.size(); from += MERGED_MAX) {
       if (from > 0 && memory.lacksMuch()) {
-        return new ShardScan.Refused(new Outcome.Busy()); // the next read may wait
+        return new ShardScan.Refused(new Outcome.Busy(Limit.SCAN_MEMORY)); // the next read may wait
       }
       List<LocalShard> some = shards.subList(from, Math.min(shards.size(), from + MERGED_MAX));
       List<ShardScan> answers = readSome(some, request.within(draft.remainingRange()), memory);
@@ -193,7 +194,7 @@ final class LocalScan {
     ShardScan page =
         some.getFirst()
             .inEngine(() -> mergeViews(some, share, memory), deadlineNanos)
-            .orElseGet(() -> new ShardScan.Refused(new Outcome.Busy()));
+            .orElseGet(() -> new ShardScan.Refused(new Outcome.Busy(Limit.ENGINE_READS)));
     if (page instanceof ShardScan.Rows rows) {
       local.slowSeeks().record(rows, local.clock().nanos() - began);
     }

@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.shard.machine.EngineReader;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
@@ -93,7 +94,7 @@ public final class LocalShard implements Shard {
         && replica.leads()) {
       write.end(new Outcome.DiskFull());
     } else if (!replica.offer(write)) {
-      write.end(new Outcome.Busy());
+      write.end(new Outcome.Busy(Limit.REPLICA_QUEUE));
     }
   }
 
@@ -128,7 +129,7 @@ public final class LocalShard implements Shard {
     long began = trace.isPresent() ? clock.nanos() : 0;
     try {
       return inEngine(() -> reader.find(key, awaited, () -> age(permission)), deadlineNanos)
-          .orElseGet(() -> new ShardRead.Answered(new Outcome.Busy()));
+          .orElseGet(() -> new ShardRead.Answered(new Outcome.Busy(Limit.ENGINE_READS)));
     } catch (EngineException e) {
       return new ShardRead.Answered(outcomeOfFailedRead(e));
     } finally {
@@ -179,7 +180,7 @@ public final class LocalShard implements Shard {
                       key -> reader.find(key, EngineReader.ALL_LOCKS, OptionalLong::empty),
                       isOverdue),
               deadlineNanos)
-          .orElseGet(() -> List.of(new Outcome.Busy()));
+          .orElseGet(() -> List.of(new Outcome.Busy(Limit.ENGINE_READS)));
     } catch (EngineException e) {
       return List.of(outcomeOfFailedRead(e));
     }
@@ -191,7 +192,7 @@ public final class LocalShard implements Shard {
       return catchUp(deadlineNanos)
           .<ShardRead>map(ShardRead.Answered::new)
           .or(() -> inEngine(() -> lookup.in(replica.machine()), deadlineNanos))
-          .orElseGet(() -> new ShardRead.Answered(new Outcome.Busy()));
+          .orElseGet(() -> new ShardRead.Answered(new Outcome.Busy(Limit.ENGINE_READS)));
     } catch (EngineException e) {
       return new ShardRead.Answered(outcomeOfFailedRead(e));
     }
@@ -264,7 +265,7 @@ public final class LocalShard implements Shard {
       return Optional.of(new ShardChanges.KeyNotInShard());
     }
     return inEngine(() -> keys.get().changes(request), deadlineNanos)
-        .orElseGet(() -> Optional.of(ShardChanges.refused(new Outcome.Busy())));
+        .orElseGet(() -> Optional.of(ShardChanges.refused(new Outcome.Busy(Limit.ENGINE_READS))));
   }
 
   <T> Optional<T> inEngine(Supplier<T> read, long deadlineNanos) {
@@ -444,7 +445,7 @@ public final class LocalShard implements Shard {
       PendingRead.Proof proof, long deadlineNanos, Consumer<ReadPermission> end) {
     if (!replica.offer(
         new PendingRead(proof, deadlineNanos, result -> end.accept(permission(result))))) {
-      end.accept(new ReadPermission.Refused(new Outcome.Busy()));
+      end.accept(new ReadPermission.Refused(new Outcome.Busy(Limit.REPLICA_QUEUE)));
     }
   }
 

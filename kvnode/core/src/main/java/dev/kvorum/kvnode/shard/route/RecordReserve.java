@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.shard.machine.RecordSizes;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.RequestId;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.NodePressure;
@@ -46,7 +47,8 @@ public final class RecordReserve {
   /** A user has few records up to this part of the share, or of a shard's table. */
   private static final int FEW_PART = 64;
 
-  private static final Outcome.OfWrite FULL = new Outcome.IdempotencyTableFull();
+  private static final Outcome.OfWrite FULL =
+      new Outcome.IdempotencyTableFull(Limit.USER_RETRY_RECORDS);
 
   private final ClusterMap map;
   private final Router router;

@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
@@ -107,7 +108,7 @@ final class RemoteShard implements Shard {
       case PeerResponse.Replied(byte[] reply) ->
           tryDecode(reply, ReplyCodec::writeEnd)
               .orElseGet(() -> new WriteResult.Ended(new Outcome.Unknown()));
-      case PeerResponse.Busy _ -> new WriteResult.Ended(new Outcome.Busy());
+      case PeerResponse.Busy _ -> new WriteResult.Ended(new Outcome.Busy(Limit.PEER_QUEUE));
       case PeerResponse.NotTaken _ -> new WriteResult.NotLeader(OptionalLong.empty());
       case PeerResponse.Lost _ -> new WriteResult.Ended(new Outcome.Unknown());
     };
@@ -239,7 +240,7 @@ final class RemoteShard implements Shard {
     return switch (response) {
       case PeerResponse.Replied(byte[] reply) ->
           tryDecode(reply, codec).orElseGet(() -> refused.apply(new Outcome.NoLeader()));
-      case PeerResponse.Busy _ -> refused.apply(new Outcome.Busy());
+      case PeerResponse.Busy _ -> refused.apply(new Outcome.Busy(Limit.PEER_QUEUE));
       case PeerResponse.NotTaken _, PeerResponse.Lost _ -> refused.apply(new Outcome.NoLeader());
     };
   }

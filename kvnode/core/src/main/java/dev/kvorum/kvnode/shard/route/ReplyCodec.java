@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.shard.machine.StepCodec;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
@@ -30,6 +31,7 @@ public final class ReplyCodec {
   private static final int GROUP_WRITTEN = 23;
   private static final int PREPARED = 35;
   private static final int DECIDED = 36;
+  private static final int BUSY_AT_LIMIT = 41;
   private static final int NOT_LEADER = 64;
   private static final int ROWS = 65;
   private static final int SAFE = 66;
@@ -75,6 +77,11 @@ public final class ReplyCodec {
             .optional(found.staleness())
             .done()
         : encode(read);
+  }
+
+  /** Only for nodes that know feature level 6. It answers a request of any kind. */
+  static byte[] encodeWithLimit(Outcome.Busy busy) {
+    return begin(BUSY_AT_LIMIT).u8(busy.limit().number()).done();
   }
 
   static byte[] encode(List<Outcome.OfRead> reads) {
@@ -269,7 +276,11 @@ public final class ReplyCodec {
     return read(
         reply,
         in -> {
-          if (in.get() != READS) {
+          byte kind = in.get();
+          if (kind == BUSY_AT_LIMIT) {
+            return List.of(outcome(kind, in, Outcome.OfRead.class));
+          }
+          if (kind != READS) {
             throw new IllegalArgumentException("an answer to another kind of request");
           }
           return WireBuffer.list(in, each -> outcome(each.get(), each, Outcome.OfRead.class));
@@ -410,7 +421,7 @@ public final class ReplyCodec {
       case 7 -> new Outcome.Unknown();
       case 8 -> new Outcome.Found(WireBuffer.bytes(in), in.getLong(), WireBuffer.optional(in));
       case 9 -> new Outcome.Missing(WireBuffer.optional(in));
-      case 10 -> new Outcome.Busy();
+      case 10 -> new Outcome.Busy(Limit.UNKNOWN);
       case 11 -> new Outcome.NoLeader();
       case 12 -> new Outcome.NoSuchKeyspace();
       case 13 -> new Outcome.DiskFull();
@@ -440,6 +451,7 @@ public final class ReplyCodec {
       case 38 -> new Outcome.Finished(WireBuffer.hashes(in));
       case 39 -> new Outcome.PartlyOwned(WireBuffer.hashes(in));
       case 40 -> new Outcome.MayDeadlock();
+      case BUSY_AT_LIMIT -> new Outcome.Busy(Limit.ofNumber(in.get()));
       default -> throw new IllegalArgumentException("answer " + kind + ": from a newer version");
     };
   }

@@ -23,6 +23,7 @@ import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
@@ -384,7 +385,9 @@ public final class Router implements KeyValueStore {
       return new Outcome.NotAMember();
     }
     // Where the cluster uses it, this node will soon be prepared.
-    return map.isUsed(featureLevel) ? new Outcome.Busy() : new Outcome.FeatureNotEnabled();
+    return map.isUsed(featureLevel)
+        ? new Outcome.Busy(Limit.FEATURE_LEVEL)
+        : new Outcome.FeatureNotEnabled();
   }
 
   /** The retry state that all requests of clients share, whichever replicas they go to. */

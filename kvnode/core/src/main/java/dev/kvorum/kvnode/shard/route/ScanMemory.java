@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
@@ -65,7 +66,7 @@ public final class ScanMemory {
       }
       return memory.awaitLargestPage(deadlineNanos)
           ? gather.apply(memory)
-          : Optional.of(new ScanResult.Refused(new Outcome.Busy()));
+          : Optional.of(new ScanResult.Refused(new Outcome.Busy(Limit.SCAN_MEMORY)));
     }
   }
 

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionPart;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import dev.kvorum.kvnode.shard.replica.Stage;
@@ -119,7 +120,7 @@ final class TransactionAttempt {
             plan.after(
                 switch (answer.outcome()) {
                   case Outcome.Unknown _ -> new Outcome.NoLeader();
-                  case Outcome.IdempotencyTableFull _ -> new Outcome.Busy();
+                  case Outcome.IdempotencyTableFull _ -> new Outcome.Busy(Limit.RETRY_RECORDS);
                   default -> answer.outcome();
                 }));
       }
@@ -157,7 +158,7 @@ final class TransactionAttempt {
   private void decided(StepResult sent) {
     Outcome.OfWrite answer =
         sent.outcome() instanceof Outcome.IdempotencyTableFull && transaction.requestId().isEmpty()
-            ? new Outcome.Busy()
+            ? new Outcome.Busy(Limit.RETRY_RECORDS)
             : sent.outcome();
     if (isInDoubt(sent)) {
       resolve(answer);

@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionPart;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.DateCheck;
 import dev.kvorum.kvnode.shard.route.NodeContext;
@@ -95,7 +96,7 @@ public final class TransactionCoordinator {
     long now = node.clock().nanos();
     Requester requester = Requester.current();
     if (!memory.reserve(requester, bytes, now + (plan.deadlineNanos() - now) / 2)) {
-      return Optional.of(new Outcome.Busy());
+      return Optional.of(new Outcome.Busy(Limit.TRANSACTION_MEMORY));
     }
     var result = new ResultWaiter<Optional<Outcome.OfWrite>>();
     Runnable whenDone =

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.leaderless.Version;
 import dev.kvorum.kvnode.shard.machine.RegisterCommand;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.util.function.Consumer;
 
@@ -23,7 +24,7 @@ public final class RefusedFuture {
           default -> Version.NONE;
         };
     if (Version.millisOf(version) > host.clock().wallMillis()) {
-      end.accept(new ReplicaReply.Busy());
+      end.accept(new ReplicaReply.Busy(Limit.UNKNOWN));
     } else {
       service.store(replica, store, end);
     }

@@ -20,6 +20,7 @@ import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
@@ -100,7 +101,9 @@ class ChangesTest {
             WatchedChanges.LATEST,
             100,
             ChangesRequest.SMALL_PAGE_BYTES);
-    assertEquals(Optional.of(ShardChanges.refused(new Outcome.Busy())), machine.changes(small));
+    assertEquals(
+        Optional.of(ShardChanges.refused(new Outcome.Busy(Limit.WATCH_MEMORY))),
+        machine.changes(small));
     assertEquals(1, page(before).changes().size());
   }
 

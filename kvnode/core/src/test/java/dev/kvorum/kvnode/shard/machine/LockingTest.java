@@ -37,6 +37,7 @@ import dev.kvorum.kvnode.shard.machine.command.TransactionStep.Resolve;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
@@ -290,7 +291,7 @@ class LockingTest {
     for (int i = 1; i <= 8; i++) {
       assertInstanceOf(Outcome.Prepared.class, log.apply(prepare(i, put("k" + i, value))));
     }
-    assertEquals(new Outcome.Busy(), log.apply(prepare(9, put("small", "1"))));
+    assertEquals(new Outcome.Busy(Limit.LOCK_TABLE), log.apply(prepare(9, put("small", "1"))));
     assertEquals(Outcome.Decided.ABORTED, log.apply(new Resolve(attempt(1))));
     log.apply(new Finish(attempt(1), 0, Tickets.NONE));
     assertInstanceOf(Outcome.Prepared.class, log.apply(prepare(9, put("small", "1"))));

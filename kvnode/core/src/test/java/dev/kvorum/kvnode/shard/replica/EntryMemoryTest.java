@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineUnderTest;
 import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.replica.TestGroup.Member;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class EntryMemoryTest {
 
-  private static final WriteResult BUSY = new WriteResult.Ended(new Outcome.Busy());
+  private static final WriteResult BUSY = new WriteResult.Ended(new Outcome.Busy(Limit.LOG_MEMORY));
 
   /** Room for eight of {@link #large}. */
   private static final ReplicaContext.Limits LITTLE =

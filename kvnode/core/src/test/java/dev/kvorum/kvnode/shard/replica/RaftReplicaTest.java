@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.engine.EngineUnderTest;
 import dev.kvorum.kvnode.log.LogBase;
 import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.replica.TestGroup.Member;
@@ -71,7 +72,7 @@ class RaftReplicaTest {
     assertEquals(most, cutOff.replica.queued());
     assertTrue(cutOff.replica.offer(endless(ends)));
     group.settle();
-    assertEquals(List.of(new ReadResult.Refused(new Outcome.Busy())), ends);
+    assertEquals(List.of(new ReadResult.Refused(new Outcome.Busy(Limit.REPLICA_QUEUE))), ends);
   }
 
   @Test

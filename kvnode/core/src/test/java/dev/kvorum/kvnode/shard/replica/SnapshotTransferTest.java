@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.shard.replica;
 
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineUnderTest;
@@ -226,9 +226,9 @@ class SnapshotTransferTest {
     group.delivers = _ -> true;
     group.passMillis(1_000);
     for (int i = 0; i < 1_000; i++) {
-      assertNotEquals(
-          new WriteResult.Ended(new Outcome.Busy()),
-          group.write(leader, put("key-" + i % 50, "-".repeat(100))));
+      assertFalse(
+          group.write(leader, put("key-" + i % 50, "-".repeat(100)))
+              instanceof WriteResult.Ended(Outcome.Busy _));
     }
     assertEquals(List.of(), chunks(), "nothing was copied");
     group.holdsCopies = false;

@@ -44,6 +44,7 @@ import dev.kvorum.kvnode.shard.machine.command.WriterId;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
@@ -473,7 +474,7 @@ class CodecTest {
                 new ChangesResult.Page(new HashRange(5, 6), 0, List.of(), ShardScan.Rest.NOTHING)),
             answered(new ChangesResult.Gone()),
             answered(new ChangesResult.HistoryOff()),
-            answered(new ChangesResult.Refused(new Outcome.Busy())),
+            answered(new ChangesResult.Refused(new Outcome.Busy(Limit.UNKNOWN))),
             new ShardChanges.KeyNotInShard());
     return replies.stream().map(ReplyCodec::encode).toList();
   }
@@ -503,7 +504,7 @@ class CodecTest {
         new Outcome.PreconditionFailed(OptionalLong.empty()),
         new Outcome.IdempotencyKeyReused(),
         new Outcome.Unknown(),
-        new Outcome.Busy(),
+        new Outcome.Busy(Limit.UNKNOWN),
         new Outcome.NoLeader(),
         new Outcome.NoSuchKeyspace(),
         new Outcome.DiskFull(),
@@ -545,7 +546,7 @@ class CodecTest {
     Outcome.OfRead found = new Outcome.Found(bytes("value"), 5, OptionalLong.empty());
     return Stream.<List<Outcome.OfRead>>of(
             List.of(found, new Outcome.Missing(OptionalLong.empty())),
-            List.of(new Outcome.Busy()),
+            List.of(new Outcome.Busy(Limit.UNKNOWN)),
             List.of())
         .map(ReplyCodec::encode)
         .toList();

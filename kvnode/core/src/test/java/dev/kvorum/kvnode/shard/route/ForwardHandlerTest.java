@@ -19,10 +19,15 @@ import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.MetaMachine;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
+import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
+import dev.kvorum.kvnode.shard.replica.PendingRead;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.TestGroup;
 import java.nio.file.Path;
@@ -97,10 +102,7 @@ class ForwardHandlerTest {
                   Optional.empty()));
       var read = new ForwardedRequest.Read(1, ENOUGH_MILLIS, Consistency.LINEARIZABLE, bytes("k"));
       for (int level : List.of(FeatureLevel.DEADLINE_CHECKS - 1, FeatureLevel.DEADLINE_CHECKS)) {
-        ClusterState before = group.map.state().orElseThrow();
-        List<Long> nodes = before.nodes().stream().map(NodeInfo::id).toList();
-        group.map.update(new RaiseLevel(level, nodes).applyTo(Optional.of(before)).orElseThrow());
-        group.map.setEnforcedLevel(level);
+        raiseLevel(group, level);
         ask(
             group,
             handler,
@@ -113,6 +115,58 @@ class ForwardHandlerTest {
             ((Outcome.Found) answer.outcome()).deadlineMillis().isPresent());
       }
     }
+  }
+
+  @Test
+  void aRefusalNamesItsLimitOnlyFromItsFeatureLevelOn(@TempDir Path folder) {
+    try (var group =
+        new TestGroup(folder, 1, EngineUnderTest.MEMORY, ReplicaContext.Limits.DEFAULT)) {
+      ForwardHandler handler = handler(group);
+      RaftReplica replica = group.leader().replica;
+      byte[] write =
+          RequestCodec.encode(
+              new ForwardedRequest.Write(
+                  1,
+                  ENOUGH_MILLIS,
+                  PendingWrite.DiskSpace.USED,
+                  CommandCodec.encode(put("k", "v"))));
+      long deadline = group.clock.nanos() + ENOUGH_MILLIS * 1_000_000L;
+      while (replica.offer(new PendingRead(PendingRead.Proof.ROUND, deadline, _ -> {}))) {
+        // Nothing runs the replica, so its queue fills.
+      }
+      for (int level : List.of(FeatureLevel.NAMED_LIMITS - 1, FeatureLevel.NAMED_LIMITS)) {
+        raiseLevel(group, level);
+        var answer = new CompletableFuture<byte[]>();
+
+        handler.handle(7, write, answer::complete);
+
+        Limit limit = level == FeatureLevel.NAMED_LIMITS ? Limit.REPLICA_QUEUE : Limit.UNKNOWN;
+        assertEquals(
+            new WriteResult.Ended(new Outcome.Busy(limit)), ReplyCodec.writeEnd(answer.join()));
+      }
+    }
+  }
+
+  @Test
+  void eachKindOfRequestUnderstandsEachLimit() {
+    for (Limit limit : Limit.values()) {
+      var busy = new Outcome.Busy(limit);
+      byte[] reply = ReplyCodec.encodeWithLimit(busy);
+      assertEquals(new WriteResult.Ended(busy), ReplyCodec.writeEnd(reply));
+      assertEquals(new ShardRead.Answered(busy), ReplyCodec.read(reply));
+      assertEquals(List.of(busy), ReplyCodec.reads(reply));
+      assertEquals(new ShardScan.Refused(busy), ReplyCodec.scan(reply));
+      assertEquals(ShardChanges.refused(busy), ReplyCodec.changes(reply));
+    }
+    byte[] ofLaterVersion = {1, 41, 127};
+    assertEquals(List.of(new Outcome.Busy(Limit.UNKNOWN)), ReplyCodec.reads(ofLaterVersion));
+  }
+
+  private static void raiseLevel(TestGroup group, int level) {
+    ClusterState before = group.map.state().orElseThrow();
+    List<Long> nodes = before.nodes().stream().map(NodeInfo::id).toList();
+    group.map.update(new RaiseLevel(level, nodes).applyTo(Optional.of(before)).orElseThrow());
+    group.map.setEnforcedLevel(level);
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeBooted;
 import dev.kvorum.kvnode.peer.PeerResponse;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.TestGroup;
@@ -22,7 +23,7 @@ class NodeRegistrationTest {
   private static final PeerResponse APPLIED =
       new PeerResponse.Replied(ReplyCodec.encode(new Outcome.Replaced(1)));
   private static final PeerResponse REFUSED =
-      new PeerResponse.Replied(ReplyCodec.encode(new Outcome.Busy()));
+      new PeerResponse.Replied(ReplyCodec.encode(new Outcome.Busy(Limit.UNKNOWN)));
 
   private final FakePeers peers = new FakePeers();
 

@@ -16,6 +16,7 @@ import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.TestGroup;
@@ -78,7 +79,7 @@ class NodeWritersTest {
 
   @Test
   void aShardThatIsTooBusyForARecordTakesAPlainWrite() {
-    answer(command -> command.isRepeatable() ? new Outcome.Busy() : CREATED);
+    answer(command -> command.isRepeatable() ? new Outcome.Busy(Limit.REPLICA_QUEUE) : CREATED);
 
     assertEquals(CREATED, write(put("a")));
   }

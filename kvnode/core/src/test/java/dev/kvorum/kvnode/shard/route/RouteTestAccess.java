@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.shard.machine.EngineKeys;
 import dev.kvorum.kvnode.shard.machine.EngineReader;
 import dev.kvorum.kvnode.shard.machine.StepCodec;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -80,7 +81,9 @@ public final class RouteTestAccess {
   /** The answer of a node that has too much to do, if the request is a forwarded write. */
   public static Optional<byte[]> busyAnswerTo(byte[] request) {
     boolean isWrite = millisOfWrite(request).isPresent();
-    return isWrite ? Optional.of(ReplyCodec.encode(new Outcome.Busy())) : Optional.empty();
+    return isWrite
+        ? Optional.of(ReplyCodec.encode(new Outcome.Busy(Limit.UNKNOWN)))
+        : Optional.empty();
   }
 
   public static boolean isScan(byte[] request) {

@@ -24,6 +24,7 @@ import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.SplitAndMergeTest;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
@@ -238,7 +239,9 @@ class RouterRetryTest {
             new PeerResponse.Replied(
                 ReplyCodec.encode(
                     new ShardScan.Rows(HashRange.ALL, List.of(large), ShardScan.Rest.NOTHING)));
-    assertEquals(new ScanResult.Refused(new Outcome.Busy()), router.scan("default", ALL, in(30)));
+    assertEquals(
+        new ScanResult.Refused(new Outcome.Busy(Limit.SCAN_MEMORY)),
+        router.scan("default", ALL, in(30)));
     CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS).execute(holder::close);
     assertEquals(
         1,

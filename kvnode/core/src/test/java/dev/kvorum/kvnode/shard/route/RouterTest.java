@@ -23,6 +23,7 @@ import dev.kvorum.kvnode.meta.StepCompleted;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
@@ -222,17 +223,19 @@ class RouterTest {
         (node, _) ->
             new PeerResponse.Replied(
                 ReplyCodec.encode(
-                    List.of(node == 101 ? new Outcome.Busy() : new Outcome.NoLeader())));
+                    List.of(
+                        node == 101 ? new Outcome.Busy(Limit.UNKNOWN) : new Outcome.NoLeader())));
     assertEquals(
-        Collections.nCopies(2, new Outcome.Busy()), router.readGroup("default", group, in(10_000)));
+        Collections.nCopies(2, new Outcome.Busy(Limit.UNKNOWN)),
+        router.readGroup("default", group, in(10_000)));
     assertEquals(List.of(100L, 101L), peers.asked);
   }
 
   @Test
   void busyIsReturnedAtOnce() {
     peers.script = (_, _) -> new PeerResponse.Busy();
-    assertEquals(new Outcome.Busy(), write());
-    assertEquals(new Outcome.Busy(), read());
+    assertEquals(new Outcome.Busy(Limit.PEER_QUEUE), write());
+    assertEquals(new Outcome.Busy(Limit.PEER_QUEUE), read());
     assertEquals(2, peers.asked.size());
   }
 
@@ -446,7 +449,7 @@ class RouterTest {
           given.add(request.remainingMillis());
           return given.size() < 3
               ? new PeerResponse.Lost("the lane broke")
-              : new PeerResponse.Replied(ReplyCodec.encode(new Outcome.Busy()));
+              : new PeerResponse.Replied(ReplyCodec.encode(new Outcome.Busy(Limit.UNKNOWN)));
         };
     router.read("default", bytes("k"), Consistency.LINEARIZABLE, in(60_000));
     assertEquals(3, given.size());

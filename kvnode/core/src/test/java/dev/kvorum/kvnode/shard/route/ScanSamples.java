@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
@@ -44,7 +45,7 @@ final class ScanSamples {
         List.of(
             new ShardScan.Rows(half, List.of(row, row), ShardScan.Rest.MORE),
             new ShardScan.Rows(half, List.of(), ShardScan.Rest.NOTHING),
-            new ShardScan.Refused(new Outcome.Busy()),
+            new ShardScan.Refused(new Outcome.Busy(Limit.UNKNOWN)),
             new ShardScan.KeyNotInShard(),
             new ShardScan.Rows(half, List.of(row, expiring), ShardScan.Rest.NOTHING));
     return scans.stream().map(ReplyCodec::encode).toList();

@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
@@ -202,9 +203,9 @@ class ScannerTest {
             request,
             (shard, _) ->
                 shard.id() == 3
-                    ? new ShardScan.Refused(new Outcome.Busy())
+                    ? new ShardScan.Refused(new Outcome.Busy(Limit.REPLICA_QUEUE))
                     : new ShardScan.Rows(shard.range(), List.of(), ShardScan.Rest.NOTHING));
-    assertEquals(new ScanResult.Refused(new Outcome.Busy()), result);
+    assertEquals(new ScanResult.Refused(new Outcome.Busy(Limit.REPLICA_QUEUE)), result);
   }
 
   @Test

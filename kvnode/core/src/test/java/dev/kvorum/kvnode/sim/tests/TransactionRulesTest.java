@@ -34,6 +34,7 @@ import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.command.RequestId;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
@@ -191,7 +192,7 @@ class TransactionRulesTest {
     cluster.pass(200);
     var quiet = beginPutAs("quiet");
 
-    assertEquals(91, Collections.frequency(noisy, List.of(new Outcome.Busy())));
+    assertEquals(91, Collections.frequency(noisy, List.of(new Outcome.Busy(Limit.LOCK_QUEUE))));
     cluster.until("the lock is gone", () -> !quiet.isEmpty());
     assertFalse(quiet.getFirst() instanceof Outcome.Refusal, quiet::toString);
   }
@@ -380,7 +381,7 @@ class TransactionRulesTest {
     assertTrue(beside > 0.9 * alone, beside + " puts, and " + alone + " without snapshots");
     long pages = snapshots.stream().filter(ScanResult.Page.class::isInstance).count();
     assertTrue(pages >= 2 && pages < beside / 10, pages + " snapshots");
-    assertTrue(snapshots.contains(new ScanResult.Refused(new Outcome.Busy())));
+    assertTrue(snapshots.contains(new ScanResult.Refused(new Outcome.Busy(Limit.SNAPSHOT_PAUSES))));
   }
 
   @Test

@@ -14,10 +14,10 @@ import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.http.common.BodyReader;
 import dev.kvorum.kvnode.http.common.CacheControl;
-import dev.kvorum.kvnode.http.common.HeapProblems;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.Json;
+import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.common.RequestMemory;
@@ -25,6 +25,7 @@ import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import dev.kvorum.kvnode.watch.WatchCursor;
@@ -138,7 +139,7 @@ final class CutService {
     long node = number(query, "node");
     int bytes = page.sumOnly() ? 0 : RowPage.BYTES_MAX; // a small page may have one large row
     if (!pages.reserve(bytes, System.nanoTime() + limits.timeouts().request().toNanos())) {
-      return Answer.problem(HeapProblems.REQUESTS);
+      return Answer.problem(Problem.busy(Limit.REQUEST_MEMORY));
     }
     try {
       return read(node, page);
@@ -168,7 +169,8 @@ final class CutService {
       case CutReply.Page(byte[] encoded) -> binary(encoded);
       case CutReply.Failed(String why) ->
           Answer.problem(
-              ProblemType.BUSY, "Shard %d can't be read: %s.".formatted(page.shard(), why));
+              Problem.busy(
+                  Limit.SNAPSHOT_READ, "Shard %d can't be read: %s.".formatted(page.shard(), why)));
       case CutReply.HistoryGone _ ->
           Answer.problem(
               ProblemType.HISTORY_GONE,
@@ -196,8 +198,9 @@ final class CutService {
       case CutReply.Page(byte[] encoded) -> binary(encoded);
       case CutReply.Failed(String why) ->
           Answer.problem(
-              ProblemType.BUSY,
-              "The keyspace with id %d can't be read: %s.".formatted(keyspace, why));
+              Problem.busy(
+                  Limit.SNAPSHOT_READ,
+                  "The keyspace with id %d can't be read: %s.".formatted(keyspace, why)));
       default ->
           Answer.problem(
               ProblemType.CUT_GONE,

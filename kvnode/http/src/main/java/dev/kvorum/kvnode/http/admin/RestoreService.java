@@ -22,6 +22,7 @@ import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.meta.RestoreRun;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
@@ -125,7 +126,7 @@ final class RestoreService {
           AdminRequestResponses.problem(refusal.get(), ProblemType.KEYSPACE_NOT_FOUND));
     }
     if (!loads.tryAcquire()) {
-      return Answer.refused(new Outcome.Busy());
+      return Answer.refused(new Outcome.Busy(Limit.RESTORE_BODIES));
     }
     try (var body =
         BodyReader.readValue(

@@ -52,12 +52,17 @@ record TopService(ClusterControl cluster, ClusterUsage usage) {
         .thenComparing(row -> row.key().isEmpty() && row.key64().isEmpty());
   }
 
-  /** Those that hold something are never left out: an unread response needs no new request. */
+  /**
+   * A row that holds something or has met a limit is never left out: an unread response needs no
+   * new request, and a quiet user's refusals matter most.
+   */
   private static List<Row> first(List<Row> rows, Comparator<Counts> order, int limit) {
     List<Row> sorted = rows.stream().sorted(Comparator.comparing(Row::counts, order)).toList();
     return Stream.concat(
             sorted.stream().limit(limit),
-            sorted.stream().skip(limit).filter(row -> !row.holds().isEmpty()))
+            sorted.stream()
+                .skip(limit)
+                .filter(row -> !row.holds().isEmpty() || !row.refusalsByLimit().isEmpty()))
         .toList();
   }
 

@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.http.common;
 
+import dev.kvorum.kvnode.shard.machine.result.Limit;
+
 /** The memory of one response, until it is closed. For the thread of its request. */
 public final class AnswerMemory implements AutoCloseable {
 
@@ -18,7 +20,7 @@ public final class AnswerMemory implements AutoCloseable {
     int bytes = response.bytes();
     if (bytes > reservedBytes) {
       if (!stage.claim(bytes)) {
-        return Problems.answer(HeapProblems.REQUESTS);
+        return Problems.busy(Limit.REQUEST_MEMORY);
       }
       stage.release(reservedBytes);
       reservedBytes = bytes;

@@ -1,11 +1,13 @@
 package dev.kvorum.kvnode.http.common;
 
 import dev.kvorum.kvnode.access.Token;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +26,7 @@ public final class AuditLog {
 
   private static final int TEXT_CHARS_MAX = 300;
 
-  private record Kind(String event, String reason, String about) {}
+  private record Kind(String event, String reason, String about, Optional<Limit> limit) {}
 
   private record Repetitions(long count, String lastAddress) {}
 
@@ -57,13 +59,26 @@ public final class AuditLog {
    * @param event whether the request was refused, or only would have been
    * @param about the user or the credential
    */
-  public synchronized void refused(
-      String event, String reason, String about, SocketAddress client) {
-    var kind =
-        new Kind(event, reason, about.substring(0, Math.min(about.length(), TEXT_CHARS_MAX)));
-    if (repeated.size() >= KINDS_MAX && !repeated.containsKey(kind)) {
-      kind = new Kind(event, reason, "various");
-    }
+  public void refused(String event, String reason, String about, SocketAddress client) {
+    count(new Kind(event, reason, shortened(about), Optional.empty()), client);
+  }
+
+  /**
+   * @param about the user and its keyspace, or the port
+   */
+  public void refused(Problem problem, String about, SocketAddress client) {
+    count(new Kind("refused", problem.type().slug(), shortened(about), problem.limit()), client);
+  }
+
+  private static String shortened(String text) {
+    return text.substring(0, Math.min(text.length(), TEXT_CHARS_MAX));
+  }
+
+  private synchronized void count(Kind exact, SocketAddress client) {
+    Kind kind =
+        repeated.size() < KINDS_MAX || repeated.containsKey(exact)
+            ? exact
+            : new Kind(exact.event(), exact.reason(), "various", exact.limit());
     Repetitions before = repeated.get(kind);
     if (before == null) {
       log(kind, new Repetitions(1, address(client)));
@@ -75,13 +90,14 @@ public final class AuditLog {
   private void log(Kind kind, Repetitions repetitions) {
     LOG.log(
         Level.WARNING,
-        "%s reason=%s count=%d address=%s about=\"%s\""
+        "%s reason=%s count=%d address=%s about=\"%s\"%s"
             .formatted(
                 kind.event(),
                 kind.reason(),
                 repetitions.count(),
                 repetitions.lastAddress(),
-                kind.about()));
+                kind.about(),
+                kind.limit().map(limit -> " limit=" + limit.label()).orElse("")));
     repeated.put(kind, new Repetitions(0, ""));
     inAMinute.execute(() -> logRepetitions(kind));
   }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http.common;
 
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.RequestException;
 import io.helidon.webserver.CloseConnectionException;
@@ -149,7 +150,7 @@ public final class BodyReader {
 
   private static void await(int bytes, ValueMemory memory, long deadlineNanos) {
     if (!memory.reserve(bytes, deadlineNanos)) {
-      throw HeapProblems.REQUESTS.asException();
+      throw Problem.busy(Limit.REQUEST_MEMORY).asException();
     }
   }
 

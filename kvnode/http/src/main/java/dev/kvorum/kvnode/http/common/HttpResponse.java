@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http.common;
 
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import io.helidon.http.Header;
 import io.helidon.http.Status;
 import java.io.IOException;
@@ -20,10 +21,15 @@ public sealed interface HttpResponse {
   /** Memory that it holds until the client has taken it; a stream accounts for its own. */
   int bytes();
 
+  /** Empty unless the response refuses the request at a limit. */
+  default Optional<Limit> reachedLimit() {
+    return this instanceof Whole whole ? whole.problem().flatMap(Problem::limit) : Optional.empty();
+  }
+
   /** A copy with one more header. */
   HttpResponse with(Header header);
 
-  record Whole(Status status, List<Header> headers, byte[] body, Optional<ProblemType> problem)
+  record Whole(Status status, List<Header> headers, byte[] body, Optional<Problem> problem)
       implements HttpResponse {
 
     public Whole(Status status, List<Header> headers, byte[] body) {

@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import io.helidon.http.Header;
 import io.helidon.http.HeaderName;
@@ -17,6 +18,7 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Maps an {@link Outcome} of the store to an HTTP response; no other class knows both. */
@@ -88,8 +90,7 @@ public final class OutcomeResponses {
                   + " never. Read the key to see, or send the same request again if it had a"
                   + " writer or an Idempotency-Key.")
           .with(OUTCOME_UNKNOWN);
-  private static final HttpResponse.Whole BUSY =
-      problem(ProblemType.BUSY, "Nothing was done. Send the request again a little later.");
+
   private static final HttpResponse.Whole NO_LEADER =
       problem(
           ProblemType.NO_LEADER,
@@ -119,27 +120,23 @@ public final class OutcomeResponses {
           ProblemType.KEYSPACE_NOT_READY,
           "Nothing was done. The keyspace is being made or restored: send the request again a little later.");
   private static final HttpResponse.Whole QUOTA_EXCEEDED =
-      problem(
+      refusal(
           ProblemType.QUOTA_EXCEEDED,
+          Limit.KEYSPACE_QUOTA,
           "Nothing was written. Reads and deletions go on: raise the quota, in the KVKeyspace if there is one, or else by 'kv keyspaces set'. Or delete keys. If the keyspace has a history, that counts too: shorten it.");
   private static final HttpResponse.Whole MEMORY_FULL =
-      problem(
+      refusal(
           ProblemType.MEMORY_FULL,
+          Limit.MEMORY_ENGINE,
           "Nothing was written. Keyspaces with the engine memory have used up their share of a"
               + " node's heap. Reads and deletions go on: give the nodes more memory, use an engine on"
               + " disk, or delete keys. A dropped keyspace counts until 'kv keyspaces drop ID --keep 0h'.");
   private static final HttpResponse.Whole DISK_FULL =
-      problem(
+      refusal(
           ProblemType.DISK_FULL,
+          Limit.DISK_SPACE,
           "Nothing was written. Reads and deletions go on: give the nodes larger volumes, or delete"
               + " keys.");
-  private static final HttpResponse.Whole IDEMPOTENCY_TABLE_FULL =
-      problem(
-          ProblemType.IDEMPOTENCY_TABLE_FULL,
-          "Nothing was done. Idempotency keys and writers are forgotten after ten minutes: send the"
-              + " request later. Send it without one only if no earlier attempt may have been applied."
-              + " More memory for the nodes makes room, and for idempotency keys so do more"
-              + " shards.");
 
   private static final HttpResponse.Whole NOT_DONE =
       problem(ProblemType.NOT_DONE, "Nothing was done, as another line of the batch failed.");
@@ -166,7 +163,7 @@ public final class OutcomeResponses {
       case Outcome.Unknown() -> UNKNOWN;
       case Outcome.Found found -> withAge(value(found), found.staleness());
       case Outcome.Missing(OptionalLong staleness) -> withAge(MISSING, staleness);
-      case Outcome.Busy() -> BUSY;
+      case Outcome.Busy(Limit limit) -> Problems.busy(limit);
       case Outcome.NoLeader() -> NO_LEADER;
       case Outcome.Locked() -> LOCKED;
       case Outcome.OfStep _ ->
@@ -190,7 +187,12 @@ public final class OutcomeResponses {
                       .formatted(answering, replicas, replicas / 2 + 1));
       case Outcome.MemoryFull() -> MEMORY_FULL;
       case Outcome.DiskFull() -> DISK_FULL;
-      case Outcome.IdempotencyTableFull() -> IDEMPOTENCY_TABLE_FULL;
+      case Outcome.IdempotencyTableFull(Limit limit) ->
+          refusal(
+              ProblemType.IDEMPOTENCY_TABLE_FULL,
+              limit,
+              "Nothing was done (limit %s). %s %s Leave out the idempotency key or the writer only if no earlier attempt may have been applied."
+                  .formatted(limit.label(), limit.cause(), limit.remedy()));
       case Outcome.Added added -> withTtl(number(added), added.ttlMillis());
       case Outcome.NotANumber() -> NOT_A_NUMBER;
       case Outcome.OutOfRange _ ->
@@ -224,11 +226,9 @@ public final class OutcomeResponses {
                 + " keyspaces set %s --history TIME' or in the KVKeyspace. Reads and deletions go on.")
             .formatted(
                 DurationText.of(Duration.ofMillis(settings.historyMillis())), keyspace.name());
+    Problem problem = Problem.of(ProblemType.QUOTA_EXCEEDED, detail).at(Limit.KEYSPACE_QUOTA);
     return new HttpResponse.Whole(
-        whole.status(),
-        whole.headers(),
-        Problems.body(Problem.of(ProblemType.QUOTA_EXCEEDED, detail)),
-        whole.problem());
+        whole.status(), whole.headers(), Problems.body(problem), Optional.of(problem));
   }
 
   public static HttpResponse.Whole ofRead(Outcome.OfRead outcome, Preconditions preconditions) {
@@ -326,6 +326,10 @@ public final class OutcomeResponses {
     }
     long millis = Math.ceilDiv(stalenessNanos.getAsLong(), NANOS_PER_MILLI);
     return httpResponse.with(HeaderValues.create(STALENESS, Long.toString(millis)));
+  }
+
+  private static HttpResponse.Whole refusal(ProblemType type, Limit limit, String detail) {
+    return Problems.answer(Problem.of(type, detail).at(limit));
   }
 
   private static HttpResponse.Whole problem(ProblemType type, String detail) {

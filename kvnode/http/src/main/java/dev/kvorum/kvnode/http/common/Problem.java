@@ -1,17 +1,50 @@
 package dev.kvorum.kvnode.http.common;
 
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The problem details of a response (RFC 9457).
  *
  * @param detail what was wrong and what to do, as a sentence
  * @param more extension members
+ * @param limit the limit at which the node has refused the request
  */
-public record Problem(ProblemType type, String detail, Map<String, Object> more) {
+public record Problem(
+    ProblemType type, String detail, Map<String, Object> more, Optional<Limit> limit) {
+
+  public Problem(ProblemType type, String detail, Map<String, Object> more) {
+    this(type, detail, more, Optional.empty());
+  }
+
+  /** The problem {@code busy}, with the limit's cause and remedy. */
+  public static Problem busy(Limit limit) {
+    return busy(limit, limit.cause());
+  }
+
+  /**
+   * @param cause says more exactly than the limit's own text what has happened
+   */
+  public static Problem busy(Limit limit, String cause) {
+    return of(
+            ProblemType.BUSY,
+            "Nothing was done (limit %s). %s %s".formatted(limit.label(), cause, limit.remedy()))
+        .at(limit);
+  }
 
   public static Problem of(ProblemType type, String detail) {
     return new Problem(type, detail, Map.of());
+  }
+
+  /** The same problem, as a refusal at this limit. */
+  public Problem at(Limit reached) {
+    return new Problem(type, detail, more, Optional.of(reached));
+  }
+
+  /** The member {@code limit}, which a refusal by a node of an older version lacks. */
+  public Optional<String> limitMember() {
+    return limit.filter(reached -> reached != Limit.UNKNOWN).map(Limit::label);
   }
 
   /** An exception that ends the handling of a request with this problem as the response. */

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.http.common;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.access.Token;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import io.helidon.http.Header;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
@@ -10,6 +11,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Renders problems as responses.
@@ -41,6 +43,10 @@ public final class Problems {
   /** In seconds: about the time of an election, or until a full queue empties. */
   private static final Header RETRY_AFTER = HeaderValues.createCached(HeaderNames.RETRY_AFTER, "1");
 
+  /** By limit. They are made once, because an overloaded node sends many of them. */
+  private static final List<HttpResponse.Whole> BUSY =
+      Stream.of(Limit.values()).map(Problem::busy).map(Problems::answer).toList();
+
   private Problems() {}
 
   public static HttpResponse.Whole answer(Problem problem) {
@@ -49,7 +55,7 @@ public final class Problems {
             problem.type().status(),
             List.of(CONTENT_TYPE, CacheControl.NO_CACHE),
             body(problem),
-            Optional.of(problem.type()));
+            Optional.of(problem));
     if (problem.type() == ProblemType.MALFORMED_REQUEST) {
       return answer.with(HeaderValues.CONNECTION_CLOSE); // the start of the next request is unknown
     }
@@ -58,6 +64,11 @@ public final class Problems {
 
   public static HttpResponse.Whole answer(ProblemType type, String detail) {
     return answer(Problem.of(type, detail));
+  }
+
+  /** The response {@code 503 busy} for a limit. */
+  public static HttpResponse.Whole busy(Limit limit) {
+    return BUSY.get(limit.ordinal());
   }
 
   /** A complete response that ends its connection, as bytes. */
@@ -84,6 +95,7 @@ public final class Problems {
     json.put("title", problem.type().title());
     json.put("status", problem.type().status().code());
     json.put("detail", Token.redact(problem.detail()));
+    problem.limitMember().ifPresent(limit -> json.put("limit", limit));
     problem.more().forEach(json::putPOJO);
     return (json + "\n").getBytes(StandardCharsets.UTF_8);
   }

@@ -1,6 +1,9 @@
 package dev.kvorum.kvnode.http.connection;
 
 import dev.kvorum.kvnode.http.common.HttpLimits;
+import dev.kvorum.kvnode.http.common.Problem;
+import dev.kvorum.kvnode.http.common.RefusalLog;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import io.helidon.common.buffers.BufferData;
 import io.helidon.common.socket.HelidonSocket;
 import io.helidon.webserver.ConnectionContext;
@@ -28,6 +31,7 @@ public final class Connections implements ServerConnectionSelector {
   public static final Duration SPARE_CHECK_INTERVAL = Duration.ofMillis(250);
 
   private final ConnectionMemory memory;
+  private final RefusalLog refusals;
   private final ServerConnectionSelector http1 = http1();
   private final HttpLimits.Timeouts timeouts;
   private final Function<HelidonSocket, ClientSocket> sockets;
@@ -53,8 +57,10 @@ public final class Connections implements ServerConnectionSelector {
   public Connections(
       HttpLimits.Timeouts timeouts,
       Function<HelidonSocket, ClientSocket> sockets,
-      ConnectionMemory memory) {
+      ConnectionMemory memory,
+      RefusalLog refusals) {
     this.memory = memory;
+    this.refusals = refusals;
     this.sockets = sockets;
     this.timeouts = timeouts;
     waitLimits =
@@ -69,9 +75,16 @@ public final class Connections implements ServerConnectionSelector {
         new ClientStallTimer(
             () -> stallChecks, () -> place.isLasting() ? waitLimits : SPARE_LIMITS);
     ClientSocket socket = sockets.apply(context.serverSocket());
-    var watched = TrackedContext.of(context, socket, wait, place);
+    Runnable refuse = () -> refuse(context, socket);
+    var watched = TrackedContext.of(context, socket, wait, place, refuse);
     return new TrackedConnection(
-        this, http1.connection(watched), watched.requests(), wait, socket, place);
+        this, http1.connection(watched), watched.requests(), wait, socket, place, refuse);
+  }
+
+  private void refuse(ConnectionContext context, ClientSocket socket) {
+    Problem problem = Problem.busy(Limit.CONNECTIONS);
+    refusals.add(problem, "port " + context.localPeer().port(), context.remotePeer().address());
+    socket.refuse(problem);
   }
 
   /** From now on each response closes its connection, with {@code Connection: close}. */

@@ -3,9 +3,9 @@ package dev.kvorum.kvnode.http.connection;
 import dev.kvorum.kvnode.fair.Places;
 import dev.kvorum.kvnode.fair.PoolSize;
 import dev.kvorum.kvnode.http.common.Problem;
-import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.ValueMemory;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 
 /** Limits the requests that are answered at one time. Any thread. */
 public final class RequestPlaces {
@@ -17,16 +17,16 @@ public final class RequestPlaces {
   private final Problem busy;
 
   /**
-   * @param whenBusy the detail of a refusal
+   * @param limit names these places in a refusal
    */
-  public RequestPlaces(RequestMemory memory, int max, String whenBusy) {
+  public RequestPlaces(RequestMemory memory, int max, Limit limit) {
     int unshared = max / UNSHARED_PART;
     places =
         new Places(
             unshared,
             memory.pool(
                 "requests", PoolSize.ofPlaces(max - unshared, max / PoolSize.RESERVE_PART)));
-    busy = Problem.of(ProblemType.BUSY, whenBusy);
+    busy = Problem.busy(limit, "The node answers " + max + " such requests at a time.");
   }
 
   /** For the current requester; throws the problem {@code busy}. */

@@ -4,7 +4,6 @@ import dev.kvorum.kvnode.access.Tenant;
 import dev.kvorum.kvnode.fair.Places;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.http.common.AnswerMemory;
-import dev.kvorum.kvnode.http.common.HeapProblems;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.watch.ChangeStream;
 import io.helidon.common.concurrency.limits.Limit;
@@ -54,6 +53,7 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
   private final ClientSession session;
   private final PipelinePace pace;
   private final ConnectionMemory.Place place;
+  private final Runnable refuse;
   private final AtomicReference<State> state = new AtomicReference<>(State.IDLE);
 
   private final Requester withoutTenant = new Requester(Requester.NODE.tenant(), this);
@@ -70,6 +70,7 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
   /**
    * @param requests the bytes that {@code http} reads
    * @param wait times its reads and writes
+   * @param refuse tells the client that the node has no room for the connection
    */
   TrackedConnection(
       Connections owner,
@@ -77,8 +78,10 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
       RequestStream requests,
       ClientStallTimer wait,
       ClientSocket socket,
-      ConnectionMemory.Place place) {
+      ConnectionMemory.Place place,
+      Runnable refuse) {
     this.place = place;
+    this.refuse = refuse;
     this.socket = socket;
     session = new ClientSession(socket::certificates);
     this.owner = owner;
@@ -100,7 +103,7 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
         return;
       }
       if (place.kind() == ConnectionMemory.Kind.REFUSED) {
-        socket.refuse(HeapProblems.CONNECTIONS);
+        refuse.run();
         return;
       }
       Requester.binding(() -> requester)

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.http.connection;
 
-import dev.kvorum.kvnode.http.common.HeapProblems;
 import io.helidon.common.buffers.BufferData;
 import io.helidon.common.buffers.DataReader;
 import io.helidon.common.buffers.DataWriter;
@@ -30,12 +29,13 @@ record TrackedContext(ConnectionContext context, RequestStream requests, DataWri
       ConnectionContext context,
       ClientSocket socket,
       ClientStallTimer client,
-      ConnectionMemory.Place place) {
+      ConnectionMemory.Place place,
+      Runnable refuse) {
     IntConsumer holdHead =
         bytes -> {
           if (!place.tryHoldHead(bytes)) {
             client.begin();
-            socket.refuse(HeapProblems.CONNECTIONS);
+            refuse.run();
             throw new CloseConnectionException("the heap has no room for the headers of a request");
           }
         };

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.http.kv;
 
-import dev.kvorum.kvnode.http.common.HeapProblems;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
@@ -9,6 +8,7 @@ import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import java.util.Optional;
@@ -66,7 +66,7 @@ final class AtomicAnswers {
       }
       int expected = transaction.operationCount() * LINE_BYTES + valueBytes;
       if (!memory.reserve(expected, deadlineNanos)) {
-        return Optional.of(Problems.answer(HeapProblems.REQUESTS));
+        return Optional.of(Problems.busy(Limit.REQUEST_MEMORY));
       }
       bytes = expected;
       return Optional.empty();

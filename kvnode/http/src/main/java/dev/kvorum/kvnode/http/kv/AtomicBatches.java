@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.http.usage.RequestUsage;
 import dev.kvorum.kvnode.shard.machine.command.RequestId;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import io.helidon.http.Status;
@@ -120,7 +121,7 @@ final class AtomicBatches {
           : OutcomeResponses.of(
               judged instanceof Outcome.Committed && !transaction.isReadOnly()
                   ? new Outcome.Unknown()
-                  : new Outcome.Busy());
+                  : new Outcome.Busy(Limit.REQUEST_MEMORY));
     } finally {
       if (!isStreamed) {
         memory.close();

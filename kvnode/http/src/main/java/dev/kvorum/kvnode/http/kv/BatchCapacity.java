@@ -4,12 +4,12 @@ import dev.kvorum.kvnode.fair.FairPool;
 import dev.kvorum.kvnode.fair.PoolSize;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.heap.HeapAccount;
-import dev.kvorum.kvnode.http.common.HeapProblems;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.ValueMemory;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -117,7 +117,7 @@ final class BatchCapacity {
 
   private HttpResponse.Whole readWithRoom(Supplier<HttpResponse.Whole> read, long deadlineNanos) {
     if (!dueValues.reserve(valueBytesMax, deadlineNanos)) {
-      return Problems.answer(HeapProblems.REQUESTS);
+      return Problems.busy(Limit.REQUEST_MEMORY);
     }
     HttpResponse.Whole response = read.get();
     dueValues.releaseExcess(bytes(response), valueBytesMax);

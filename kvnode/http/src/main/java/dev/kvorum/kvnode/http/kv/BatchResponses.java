@@ -82,6 +82,9 @@ final class BatchResponses {
     JsonNode problem = Json.parse(body);
     json.writeStringField("type", problem.path("type").asText());
     json.writeStringField("detail", problem.path("detail").asText());
+    if (problem.has("limit")) {
+      json.writeStringField("limit", problem.path("limit").asText());
+    }
   }
 
   /** Sends what has been written so far. */

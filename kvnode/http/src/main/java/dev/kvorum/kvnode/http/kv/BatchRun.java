@@ -3,10 +3,10 @@ package dev.kvorum.kvnode.http.kv;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
-import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.http.usage.RequestUsage;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import io.helidon.webserver.CloseConnectionException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -47,15 +47,8 @@ public final class BatchRun {
 
   private static final ThreadFactory THREADS = Thread.ofVirtual().name("kvorum-batch").factory();
 
-  private static final HttpResponse.Whole TIMED_OUT =
-      Problems.answer(
-          ProblemType.BUSY,
-          "Nothing was done: the time of the batch was over before this line. Send it again.");
-  private static final HttpResponse.Whole WITHHELD =
-      Problems.answer(
-          ProblemType.BUSY,
-          "Nothing was done: an earlier line of this key may still be applied. Send the lines of"
-              + " this key again, from that one on.");
+  private static final HttpResponse.Whole TIMED_OUT = Problems.busy(Limit.BATCH_TIME);
+  private static final HttpResponse.Whole WITHHELD = Problems.busy(Limit.BATCH_ORDER);
 
   /**
    * @param batchNanos the {@link System#nanoTime} after which no line begins

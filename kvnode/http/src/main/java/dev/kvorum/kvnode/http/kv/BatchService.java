@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.http.kv;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.BodyReader;
 import dev.kvorum.kvnode.http.common.CacheControl;
-import dev.kvorum.kvnode.http.common.HeapProblems;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.IdempotencyHeader;
@@ -17,6 +16,7 @@ import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import io.helidon.http.HeaderNames;
@@ -99,7 +99,7 @@ final class BatchService {
     }
     long readUntil = System.nanoTime() + timeout.toNanos();
     if (!awaitRoomForLines(request, readUntil)) {
-      return Problems.answer(HeapProblems.REQUESTS);
+      return Problems.busy(Limit.REQUEST_MEMORY);
     }
     try (var read = BodyReader.readValue(request, HttpLimits.BATCH_BYTES_MAX, bodies, readUntil)) {
       // As for a single request, the time starts when the body has arrived.
@@ -107,7 +107,7 @@ final class BatchService {
       var body = new BatchBody(read.value(), format);
       int bytes = parsedBytes(body);
       if (!lines.reserve(bytes, deadlineNanos)) {
-        return Problems.answer(HeapProblems.REQUESTS);
+        return Problems.busy(Limit.REQUEST_MEMORY);
       }
       try {
         List<BatchLine> parsed = permitted(parse(body, writer), keyspace, caller);

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.http.kv;
 import dev.kvorum.kvnode.http.common.Preconditions;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.OptionalLong;
 
@@ -30,7 +31,7 @@ record ConditionalWrites(Writer writer) {
         && !hasNothingToTouch(command, found)
         && preconditions.allow(found)) {
       if (System.nanoTime() - deadlineNanos >= 0) {
-        return new Outcome.Busy(); // other clients keep changing the key
+        return new Outcome.Busy(Limit.KEY_CONTENTION); // other clients keep changing the key
       }
       outcome = writer.write(keyspace, conditionalOn(command, found), deadlineNanos);
     }

@@ -6,7 +6,6 @@ import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.BodyReader;
-import dev.kvorum.kvnode.http.common.HeapProblems;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.IdempotencyHeader;
@@ -17,6 +16,7 @@ import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
 import dev.kvorum.kvnode.http.common.ValueMemory;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
@@ -78,7 +78,7 @@ final class RangeDeletionService {
     long deadlineNanos = System.nanoTime() + parameters.timeout().toNanos();
     boolean hasRoom = deletions.tryReserve(DELETION_BYTES);
     if (!hasRoom && !deletions.reserve(SHORT_DELETION_BYTES, deadlineNanos)) {
-      return Problems.answer(HeapProblems.REQUESTS);
+      return Problems.busy(Limit.REQUEST_MEMORY);
     }
     try {
       var deletion =

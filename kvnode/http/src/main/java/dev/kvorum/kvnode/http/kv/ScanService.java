@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.http.kv;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.CacheControl;
-import dev.kvorum.kvnode.http.common.HeapProblems;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
@@ -13,6 +12,7 @@ import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.http.usage.RequestUsage;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.Snapshot;
@@ -91,7 +91,7 @@ final class ScanService {
         return OutcomeResponses.of(refused.why());
       }
       if (pagedScan.due.isEmpty()) {
-        return Problems.answer(HeapProblems.REQUESTS);
+        return Problems.busy(Limit.REQUEST_MEMORY);
       }
       // The body of an answer to HEAD is never written, so it would not close the scan.
       isStreamed = !request.prologue().method().text().equals("HEAD");

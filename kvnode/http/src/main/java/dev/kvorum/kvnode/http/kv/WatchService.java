@@ -7,7 +7,6 @@ import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.auth.Gate;
 import dev.kvorum.kvnode.http.common.AllowedMethods;
-import dev.kvorum.kvnode.http.common.HeapProblems;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.Problem;
@@ -18,6 +17,7 @@ import dev.kvorum.kvnode.http.connection.TrackedConnection;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
@@ -110,7 +110,7 @@ public final class WatchService implements Gate.Guarded {
     TrackedConnection connection = TrackedConnection.current();
     connection.admit(caller.name(), keyspace);
     if (!connection.tryAdmitWatch()) {
-      return noRoom(HeapProblems.CONNECTIONS);
+      return noRoom(Limit.CONNECTIONS);
     }
     Optional<ChangeStream> stream =
         watches.open(
@@ -119,7 +119,7 @@ public final class WatchService implements Gate.Guarded {
             changes,
             () -> draining.getAsBoolean() || !caller.mayStillRead(keyspace, keys));
     if (stream.isEmpty()) {
-      return noRoom(HeapProblems.WATCHES);
+      return noRoom(Limit.WATCH_MEMORY);
     }
     connection.beginWatch(stream.get());
     return begin(stream.get(), keyspace, from, changes, request);
@@ -196,8 +196,8 @@ public final class WatchService implements Gate.Guarded {
   }
 
   /** Closes the connection: otherwise refused watches keep the places that are left for others. */
-  private static HttpResponse noRoom(Problem problem) {
-    return Problems.answer(problem).with(HeaderValues.CONNECTION_CLOSE);
+  private static HttpResponse noRoom(Limit limit) {
+    return Problems.busy(limit).with(HeaderValues.CONNECTION_CLOSE);
   }
 
   private static WatchCursor cursor(String text) {

@@ -3,8 +3,10 @@ package dev.kvorum.kvnode.http.metrics;
 import dev.kvorum.client.admin.TopInfo;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.http.common.RefusalLog;
 import dev.kvorum.kvnode.http.connection.Connections;
 import dev.kvorum.kvnode.log.Wal;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.tls.LiveTls;
 import io.prometheus.client.CollectorRegistry;
@@ -25,6 +27,7 @@ import java.util.function.BiFunction;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A node's metrics for Prometheus. Recording is cheap: every labelled child is looked up once.
@@ -66,6 +69,14 @@ public final class Metrics {
               ::labels,
           RequestKind.OF_LINES,
           new Counter.Child[RequestKind.OF_LINES.size()][OutcomeClass.values().length]);
+
+  private final Counter refusals =
+      Counter.build("kvorum_refusals_total", "Requests and lines that were refused at a limit.")
+          .labelNames("limit")
+          .register(registry);
+
+  private final RefusalLog refusalLog =
+      new RefusalLog(limit -> refusals.labels(limit.label()).inc());
 
   private final Counter malformed =
       Counter.build(
@@ -146,12 +157,19 @@ public final class Metrics {
   private final SampleRing samples = new SampleRing(this::totals);
 
   public Metrics(NodeControl node, ClusterControl cluster) {
+    // A series that began with its first refusal would hide that refusal from rate().
+    Stream.of(Limit.values()).map(Limit::label).forEach(refusals::labels);
     new NodeCollector(node, cluster).register(registry);
     new ClusterCollector(cluster).register(registry);
     new ComparisonCollector(cluster).register(registry);
     new HealthCollector(cluster.health()).register(registry);
     new TimeCollector(cluster.overview()::time).register(registry);
     new TransactionCollector(node.transactions()).register(registry);
+  }
+
+  /** Feeds {@code kvorum_refusals_total}. */
+  public RefusalLog refusals() {
+    return refusalLog;
   }
 
   public SampleRing samples() {

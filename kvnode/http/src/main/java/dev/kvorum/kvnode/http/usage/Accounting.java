@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.http.usage;
 
-import dev.kvorum.kvnode.http.common.AuditLog;
+import dev.kvorum.kvnode.http.common.RefusalLog;
 
 /** Where the requests of a node are counted, limited and logged. */
 public record Accounting(
@@ -8,4 +8,4 @@ public record Accounting(
     RateLimiter limiter,
     UserThrottle throttle,
     WriteLog writes,
-    AuditLog refusals) {}
+    RefusalLog refusals) {}

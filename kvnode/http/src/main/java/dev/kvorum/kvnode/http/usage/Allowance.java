@@ -2,8 +2,10 @@ package dev.kvorum.kvnode.http.usage;
 
 import dev.kvorum.kvnode.access.RateLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
@@ -47,8 +49,8 @@ final class Allowance {
     }
     return Optional.of(
         forRequests >= forBytes
-            ? refusal("requests", limits.requestsPerSecond(), forRequests)
-            : refusal("bytes", limits.bytesPerSecond(), forBytes));
+            ? refusal(Limit.USER_REQUEST_RATE, "requests", limits.requestsPerSecond(), forRequests)
+            : refusal(Limit.USER_BYTE_RATE, "bytes", limits.bytesPerSecond(), forBytes));
   }
 
   synchronized void take(long moreRequests, long moreBytes) {
@@ -62,11 +64,13 @@ final class Allowance {
     return bytes.spare(clock.nanos());
   }
 
-  private HttpResponse refusal(String unit, long limit, long seconds) {
+  private HttpResponse refusal(Limit reached, String unit, long limit, long seconds) {
     return Problems.answer(
-            ProblemType.RATE_LIMITED,
-            "Nothing was done. The %s of user %s are limited to %d a second on each node: send this request again in %d s. If a KVUser manages the user, its spec.limits changes the limit; otherwise 'kv users limit' does."
-                .formatted(unit, user, limit, seconds))
+            Problem.of(
+                    ProblemType.RATE_LIMITED,
+                    "Nothing was done. The %s of user %s are limited to %d a second on each node: send this request again in %d s. If a KVUser manages the user, its spec.limits changes the limit; otherwise 'kv users limit' does."
+                        .formatted(unit, user, limit, seconds))
+                .at(reached))
         .with(HeaderValues.create(HeaderNames.RETRY_AFTER, seconds));
   }
 }

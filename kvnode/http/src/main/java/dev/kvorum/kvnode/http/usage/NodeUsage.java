@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.access.Tenant;
 import dev.kvorum.kvnode.access.User;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +65,13 @@ public final class NodeUsage {
     totals.add(tenant.user(), counts);
   }
 
+  /** Says at which limit a request was refused that {@link #add} counts. */
+  void addRefusal(Tenant tenant, Limit limit) {
+    Period period = current();
+    period.users().addRefusal(tenant.user(), limit);
+    period.keyspaces().addRefusal(tenant.keyspace(), limit);
+  }
+
   void addKey(String keyspace, byte[] key, Counts counts) {
     current().keys().add(keyspace, key, counts);
   }
@@ -76,14 +84,8 @@ public final class NodeUsage {
       Period period = periods.get(i);
       long age = now / PERIOD_MILLIS - period.number();
       if (age >= 0 && age < PERIODS) {
-        period
-            .users()
-            .counts()
-            .forEach((name, counts) -> sum.addUser(new Row(name, counts, Map.of())));
-        period
-            .keyspaces()
-            .counts()
-            .forEach((name, counts) -> sum.addKeyspace(new Row(name, counts, Map.of())));
+        period.users().rows().forEach(sum::addUser);
+        period.keyspaces().rows().forEach(sum::addKeyspace);
         period.keys().rows().forEach(sum::addKey);
       }
     }

@@ -10,7 +10,6 @@ import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
-import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.ThrownResponses;
 import dev.kvorum.kvnode.http.connection.TrackedConnection;
 import dev.kvorum.kvnode.http.metrics.RequestKind;
@@ -46,6 +45,7 @@ public final class RequestUsage {
 
   private final AtomicBoolean hasLines = new AtomicBoolean();
   private final AtomicLong loadSincePause = new AtomicLong();
+  private volatile boolean hasRefusal;
 
   /** For the request's thread. */
   private long bodyBytes;
@@ -95,7 +95,7 @@ public final class RequestUsage {
       TrackedConnection.current().closeWithoutBody();
     }
     // The lines of an atomic batch have counted its refusal.
-    long refusals = hasLines.get() ? 0 : recordRefusal(response);
+    long refusals = hasRefusal ? 0 : recordRefusal(response);
     node.usage().add(tenant, new Counts(1, bodyBytes + valueBytes(response), refusals));
     return response instanceof HttpResponse.Streamed streamed ? counted(streamed) : response;
   }
@@ -231,16 +231,17 @@ public final class RequestUsage {
   /** Returns 1 for a refusal, and logs it unless the gate has. */
   private int recordRefusal(HttpResponse response) {
     int refusals = refusals(response);
-    if (refusals > 0
-        && response.status().code() != FORBIDDEN
-        && response instanceof HttpResponse.Whole whole) {
-
-      node.refusals()
-          .refused(
-              "refused",
-              whole.problem().map(ProblemType::slug).orElseGet(whole.status()::codeText),
-              "user " + tenant.user() + " in keyspace " + tenant.keyspace(),
-              request.remotePeer().address());
+    if (refusals == 0) {
+      return 0;
+    }
+    hasRefusal = true;
+    response.reachedLimit().ifPresent(limit -> node.usage().addRefusal(tenant, limit));
+    if (response.status().code() != FORBIDDEN && response instanceof HttpResponse.Whole whole) {
+      String about = "user " + tenant.user() + " in keyspace " + tenant.keyspace();
+      whole
+          .problem()
+          .ifPresent(
+              problem -> node.refusals().add(problem, about, request.remotePeer().address()));
     }
     return refusals;
   }

@@ -54,8 +54,16 @@ final class UsageSum {
   }
 
   private static Row plus(Row one, Row other) {
-    Map<String, Long> holds = new TreeMap<>(one.holds());
-    other.holds().forEach((pool, amount) -> holds.merge(pool, amount, Long::sum));
-    return new Row(one.name(), one.counts().plus(other.counts()), holds);
+    return new Row(
+        one.name(),
+        one.counts().plus(other.counts()),
+        plus(one.holds(), other.holds()),
+        plus(one.refusalsByLimit(), other.refusalsByLimit()));
+  }
+
+  private static Map<String, Long> plus(Map<String, Long> one, Map<String, Long> other) {
+    Map<String, Long> sum = new TreeMap<>(one);
+    other.forEach((name, amount) -> sum.merge(name, amount, Long::sum));
+    return sum;
   }
 }

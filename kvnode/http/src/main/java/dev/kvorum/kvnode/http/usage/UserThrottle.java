@@ -2,10 +2,10 @@ package dev.kvorum.kvnode.http.usage;
 
 import dev.kvorum.client.http.DurationText;
 import dev.kvorum.kvnode.http.common.HttpResponse;
-import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.connection.TrackedConnection;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import io.helidon.webserver.http.ServerRequest;
 import java.time.Duration;
@@ -32,11 +32,7 @@ public final class UserThrottle {
 
   private static final ScopedValue<Long> WAITED_NANOS = ScopedValue.newInstance();
 
-  static final HttpResponse REFUSAL =
-      Problems.answer(
-          ProblemType.BUSY,
-          "Nothing was done. The node is overloaded, and this user has more load than others: send"
-              + " fewer requests at a time, and this one again a little later.");
+  static final HttpResponse REFUSAL = Problems.busy(Limit.PROCESSOR_TIME);
 
   private final Map<String, UserLoad> ofKeys = new ConcurrentHashMap<>();
 

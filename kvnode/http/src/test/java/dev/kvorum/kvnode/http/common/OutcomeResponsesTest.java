@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.http.common;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import io.helidon.http.Header;
 import io.helidon.http.HeaderNames;
@@ -46,7 +47,7 @@ class OutcomeResponsesTest {
             200,
             "etag:\"5\" kvorum-staleness-ms:0"),
         Arguments.of(new Outcome.Missing(OptionalLong.of(1)), 404, "kvorum-staleness-ms:1"),
-        Arguments.of(new Outcome.Busy(), 503, "retry-after:1"),
+        Arguments.of(new Outcome.Busy(Limit.REPLICA_QUEUE), 503, "retry-after:1"),
         Arguments.of(new Outcome.NoLeader(), 503, "retry-after:1"),
         Arguments.of(new Outcome.FeatureNotEnabled(), 501, ""),
         Arguments.of(new Outcome.NoSuchKeyspace(), 404, ""),

@@ -181,8 +181,8 @@ public sealed interface Outcome {
   /** A transaction has locked a key. */
   record Locked() implements Refusal {}
 
-  /** Too many requests are waiting on the node. */
-  record Busy() implements Refusal {}
+  /** A node has reached a limit, and the same request may succeed a little later. */
+  record Busy(Limit limit) implements Refusal {}
 
   /** Within the deadline no leader was found, or none that could confirm its leadership. */
   record NoLeader() implements Refusal {}
@@ -219,5 +219,10 @@ public sealed interface Outcome {
   record DiskFull() implements Refusal {}
 
   /** The shard or a node has no room to remember another request; none is dropped early. */
-  record IdempotencyTableFull() implements Refusal {}
+  record IdempotencyTableFull(Limit limit) implements Refusal {
+    /** As a shard gives it, which knows no users. */
+    public IdempotencyTableFull() {
+      this(Limit.RETRY_RECORDS);
+    }
+  }
 }

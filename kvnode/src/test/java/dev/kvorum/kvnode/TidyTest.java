@@ -42,6 +42,7 @@ class TidyTest {
           "overview",
           "backup",
           "compare",
+          "admission",
           "shard.leaderless",
           "shard.transaction",
           "shard.route",

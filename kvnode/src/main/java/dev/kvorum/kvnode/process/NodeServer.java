@@ -77,7 +77,7 @@ public final class NodeServer {
     try {
       servers =
           HttpServers.start(
-              options(config, node).with(tracing),
+              options(config, node).with(tracing).with(node.sharing()),
               node.store(),
               node.control(),
               node.cluster(),

@@ -31,7 +31,10 @@ public final class FairPool {
   /** A pool that holds no more may always use the overdraft. */
   public static final int LITTLE_BYTES = 512 << 10;
 
-  /** No more than a connection takes anyway, so any number of them may wait for the lock. */
+  /**
+   * A claim of this size takes no more than its connection, so any number of such claims may wait
+   * for the lock.
+   */
   private static final int SMALL_CLAIM = 16 << 10;
 
   private final PoolSize size;
@@ -53,8 +56,9 @@ public final class FairPool {
   private long claimed;
 
   /**
-   * What they occupy while they wait for the lock. A virtual thread that does so leaves its carrier
-   * to the next request, which reads another value: hundreds may pile up.
+   * What the callers of {@link #claim} occupy while they wait for the lock. A virtual thread that
+   * waits for it leaves its carrier to the next request, which reads another value: hundreds of
+   * values may pile up.
    */
   private final AtomicLong arriving = new AtomicLong();
 
@@ -84,9 +88,10 @@ public final class FairPool {
   }
 
   /**
-   * For what the caller already occupies while it waits, such as a value that it has read. Only a
-   * tenant that is outweighed waits, and all together for no more than the size of the reserve, or
-   * for one thing.
+   * Reserves what the caller already occupies, such as a value that it has read. The value stays in
+   * the heap while the caller waits, so few callers may wait: only those whose tenant holds much
+   * less than another. Together they may wait for as much as the reserve holds, and a single caller
+   * for any amount.
    */
   public boolean claim(Requester requester, long amount, Duration waitMax) {
     long ahead = arriving.getAndAdd(amount);
@@ -200,7 +205,10 @@ public final class FairPool {
     return true;
   }
 
-  /** Nobody outweighs such a tenant here if other pools have used up the account. */
+  /**
+   * A tenant that holds little may use the reserve even if no other tenant holds more in this pool:
+   * other pools may have used up the account that they share with this one.
+   */
   private boolean holdsLittle(Tenant tenant) {
     return held.of(tenant) <= (max == 0 ? size.reserve() : Math.min(size.reserve(), max)) / 4;
   }

@@ -27,11 +27,14 @@ public final class Places {
     this.shared = shared;
   }
 
-  /** For the current requester, as {@link FairPool#claim}. */
+  /** One of the first few places, if one is free now. */
+  public Optional<Taken> takeUnshared() {
+    return tryTakeUnshared() ? unsharedPlace : Optional.empty();
+  }
+
+  /** One of the shared places for the current requester, as {@link FairPool#claim}. */
   public Optional<Taken> claim(Duration waitMax) {
-    return tryTakeUnshared()
-        ? unsharedPlace
-        : takeShared(requester -> shared.claim(requester, 1, waitMax));
+    return takeShared(requester -> shared.claim(requester, 1, waitMax));
   }
 
   /** For the current requester, as {@link FairPool#reserve}. */

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.access.AccessMode;
+import dev.kvorum.kvnode.admission.Sharing;
 import dev.kvorum.kvnode.compare.ComparisonOptions;
 import dev.kvorum.kvnode.config.NodeConfig;
 import dev.kvorum.kvnode.control.ClusterControl;
@@ -132,6 +133,10 @@ public final class Node implements AutoCloseable {
 
   public KeyValueStore store() {
     return core.store();
+  }
+
+  public Sharing sharing() {
+    return core.sharing();
   }
 
   /** Empty if the node has no TLS. */

@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.kvnode.admission.AdmittingStore;
+import dev.kvorum.kvnode.admission.Sharing;
 import dev.kvorum.kvnode.backup.BackupControl;
 import dev.kvorum.kvnode.compare.ComparisonOptions;
 import dev.kvorum.kvnode.control.FeatureLevelUpgrade;
@@ -81,7 +83,7 @@ public final class NodeComponents {
   private final TimeStatusFeature time;
   private final ControlFeature control;
   private final BackupFeature backups;
-  private final KeyspaceStores stores;
+  private final AdmittingStore admitting;
   private final List<NodeFeature> features;
   private volatile boolean draining;
 
@@ -122,16 +124,16 @@ public final class NodeComponents {
     var raft = RaftRequestFeature.of(node);
     control = new ControlFeature(node, reporter, joinQueue, disk);
     backups = BackupFeature.of(node, leaderless.store(), hosting);
-    stores =
+    var stores =
         new KeyspaceStores(
             node.map(),
             node.router(),
             leaderless.store(),
             raft.transactions(),
-            backups.snapshots()::open,
-            raft.records(),
-            raft.queues(),
-            raft.retries());
+            backups.snapshots()::open);
+    admitting =
+        new AdmittingStore(
+            stores, node.context(), node.router(), node.pressure(), node.platform().heap());
     features =
         List.of(
             hosting,
@@ -141,6 +143,7 @@ public final class NodeComponents {
             time,
             control,
             raft,
+            new AdmissionFeature(admitting),
             leaderless,
             backups,
             comparisons);
@@ -223,7 +226,11 @@ public final class NodeComponents {
 
   /** The keys of all shards, for clients. */
   public KeyValueStore store() {
-    return new SuspendableStore(stores, node.peers()::isSuspended, control.returnCheck()::await);
+    return new SuspendableStore(admitting, node.peers()::isSuspended, control.returnCheck()::await);
+  }
+
+  Sharing sharing() {
+    return admitting.sharing();
   }
 
   EventLog events() {

@@ -1,11 +1,8 @@
 package dev.kvorum.kvnode.node;
 
-import dev.kvorum.kvnode.fair.BusyRetries;
-import dev.kvorum.kvnode.fair.ShardQueues;
 import dev.kvorum.kvnode.peer.PeerRequestKind.Handler;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.shard.route.ForwardHandler;
-import dev.kvorum.kvnode.shard.route.RecordReserve;
 import dev.kvorum.kvnode.shard.transaction.FenceCleanup;
 import dev.kvorum.kvnode.shard.transaction.TransactionCoordinator;
 import dev.kvorum.kvnode.shard.transaction.TransactionRecovery;
@@ -16,10 +13,7 @@ record RaftRequestFeature(
     Map<Handler, RequestHandler> handlers,
     TransactionCoordinator transactions,
     TransactionRecovery recovery,
-    FenceCleanup fences,
-    RecordReserve records,
-    ShardQueues queues,
-    BusyRetries retries)
+    FenceCleanup fences)
     implements NodeFeature {
 
   static RaftRequestFeature of(NodeServices node) {
@@ -31,18 +25,13 @@ record RaftRequestFeature(
         new TransactionCoordinator(
             node.context(), node.router(), node.platform().heap(), node.dateCheck(), node.runId()),
         new TransactionRecovery(node.context(), node.router(), node.liveness()::isSilent),
-        new FenceCleanup(node.context(), node.router(), node.dateCheck()),
-        new RecordReserve(
-            node.map(), node.router(), node.pressure(), node.platform().heap(), node.clock()),
-        new ShardQueues(node.map(), node.local()::backlog, node.platform().heap(), node.clock()),
-        new BusyRetries(node.platform().heap(), node.clock()));
+        new FenceCleanup(node.context(), node.router(), node.dateCheck()));
   }
 
   @Override
   public void tick(long now) {
     transactions.tick(now);
-    records.tick(now);
-    queues.tick(now);
+
     recovery.tick(now);
     fences.tick(now);
   }

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.http;
 
-import dev.kvorum.kvnode.http.common.ValueMemory;
-import dev.kvorum.kvnode.http.connection.RequestPlaces;
+import dev.kvorum.kvnode.admission.RequestsInFlight;
+import dev.kvorum.kvnode.admission.ValueMemory;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 
 /**
@@ -10,14 +10,14 @@ import dev.kvorum.kvnode.shard.machine.result.Limit;
  *
  * @param responses the memory of their responses, which is that of clients
  */
-record AdminKeyRequests(RequestPlaces places, ValueMemory responses) {
+record AdminKeyRequests(RequestsInFlight places, ValueMemory responses) {
 
   /** Fewer than the spare connections that the plain port has when the heap's share is used up. */
   static final int IN_FLIGHT_MAX = 32;
 
   AdminKeyRequests(Listener.Resources ofClients) {
     this(
-        new RequestPlaces(ofClients.memory(), IN_FLIGHT_MAX, Limit.ADMIN_PORT_KEY_REQUESTS),
+        new RequestsInFlight(ofClients.memory(), IN_FLIGHT_MAX, Limit.ADMIN_PORT_KEY_REQUESTS),
         ofClients.responseMemory());
   }
 }

@@ -1,22 +1,28 @@
 package dev.kvorum.kvnode.http;
 
+import dev.kvorum.client.http.DurationText;
+import dev.kvorum.kvnode.admission.RequestsInFlight;
+import dev.kvorum.kvnode.admission.ValueMemory;
+import dev.kvorum.kvnode.admission.WaitBudget;
 import dev.kvorum.kvnode.http.auth.CrossSiteFilter;
 import dev.kvorum.kvnode.http.common.AnswerMemory;
+import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.Problem;
+import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.common.Service;
 import dev.kvorum.kvnode.http.common.ThrownResponses;
-import dev.kvorum.kvnode.http.common.ValueMemory;
-import dev.kvorum.kvnode.http.connection.RequestPlaces;
 import dev.kvorum.kvnode.http.connection.TrackedConnection;
 import dev.kvorum.kvnode.http.kv.EventWriter;
 import dev.kvorum.kvnode.http.kv.KvPath;
 import dev.kvorum.kvnode.http.kv.WatchService;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
+import dev.kvorum.kvnode.shard.replica.Clock;
 import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -29,7 +35,8 @@ final class HttpRequestHandler implements Handler {
   private final CrossSiteFilter guard;
   private final Service service;
   private final Metrics metrics;
-  private final RequestPlaces places;
+  private final HttpLimits.Timeouts timeouts;
+  private final RequestsInFlight places;
   private final ValueMemory responses;
   private final Optional<AdminKeyRequests> adminKeys;
 
@@ -38,8 +45,9 @@ final class HttpRequestHandler implements Handler {
     this.guard = guard;
     this.service = service;
     this.metrics = metrics;
+    timeouts = resources.limits().timeouts();
     int inFlightMax = resources.limits().requests().inFlightMax();
-    places = new RequestPlaces(resources.memory(), inFlightMax, Limit.REQUESTS_IN_FLIGHT);
+    places = new RequestsInFlight(resources.memory(), inFlightMax, Limit.REQUESTS_IN_FLIGHT);
     responses = resources.responseMemory();
     adminKeys = resources.keys();
   }
@@ -59,7 +67,10 @@ final class HttpRequestHandler implements Handler {
   }
 
   private void respond(
-      ServerRequest request, ServerResponse response, RequestPlaces inFlight, ValueMemory values) {
+      ServerRequest request,
+      ServerResponse response,
+      RequestsInFlight inFlight,
+      ValueMemory values) {
     long began = System.nanoTime();
     TrackedConnection connection = TrackedConnection.current();
     var httpExchange = new HttpExchange(request, response, connection);
@@ -67,8 +78,9 @@ final class HttpRequestHandler implements Handler {
     guard.responseHeaders(request.headers()).forEach(response::header);
     HttpResponse httpResponse;
     try (var memory = new AnswerMemory(values)) {
-      connection.admitTo(inFlight, memory);
+      connection.admitTo(inFlight, memory, new WaitBudget(Clock.SYSTEM, () -> timeoutOf(request)));
       httpResponse = keepOrRefuse(answer(request, connection), memory, request);
+      connection.beginResponse();
       httpExchange.send(httpResponse);
     }
     if (httpResponse.headers().contains(EventWriter.CONTENT_TYPE)) {
@@ -80,6 +92,14 @@ final class HttpRequestHandler implements Handler {
           System.nanoTime() - began);
     }
     httpExchange.discardBody();
+  }
+
+  /** The service refuses a malformed or too long timeout later, when it parses the parameters. */
+  private Duration timeoutOf(ServerRequest request) {
+    return QueryParameters.peek(request.prologue(), "timeout")
+        .flatMap(DurationText::parse)
+        .filter(timeout -> timeout.compareTo(timeouts.requestMax()) <= 0)
+        .orElse(timeouts.request());
   }
 
   /** The services of keyspaces log their own refusals, with the user. This logs all others. */

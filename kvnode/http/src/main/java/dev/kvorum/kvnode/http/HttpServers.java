@@ -1,11 +1,11 @@
 package dev.kvorum.kvnode.http;
 
+import dev.kvorum.kvnode.admission.RequestMemory;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.http.Listener.ListenAddress;
 import dev.kvorum.kvnode.http.auth.CrossSiteFilter;
 import dev.kvorum.kvnode.http.common.HttpOptions;
 import dev.kvorum.kvnode.http.common.HttpSecurity;
-import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.connection.ClientSocket;
 import dev.kvorum.kvnode.http.connection.TlsClientSocket;
 import dev.kvorum.kvnode.http.metrics.Metrics;

@@ -1,14 +1,14 @@
 package dev.kvorum.kvnode.http;
 
+import dev.kvorum.kvnode.admission.ConnectionMemory;
+import dev.kvorum.kvnode.admission.RequestMemory;
+import dev.kvorum.kvnode.admission.ValueMemory;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.http.auth.CrossSiteFilter;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpOptions;
-import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.Service;
-import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.http.connection.ClientSocket;
-import dev.kvorum.kvnode.http.connection.ConnectionMemory;
 import dev.kvorum.kvnode.http.connection.Connections;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import io.helidon.common.socket.HelidonSocket;

@@ -1,5 +1,8 @@
 package dev.kvorum.kvnode.http;
 
+import dev.kvorum.kvnode.admission.ProcessorThrottle;
+import dev.kvorum.kvnode.admission.RequestMemory;
+import dev.kvorum.kvnode.admission.UserRateLimits;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.http.PathRoutes.Route;
 import dev.kvorum.kvnode.http.admin.AdminService;
@@ -12,7 +15,6 @@ import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.HttpSecurity;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
-import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.Service;
 import dev.kvorum.kvnode.http.console.ConsoleFiles;
 import dev.kvorum.kvnode.http.console.ConsoleService;
@@ -26,8 +28,6 @@ import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.http.metrics.MetricsService;
 import dev.kvorum.kvnode.http.usage.Accounting;
 import dev.kvorum.kvnode.http.usage.NodeUsage;
-import dev.kvorum.kvnode.http.usage.RateLimiter;
-import dev.kvorum.kvnode.http.usage.UserThrottle;
 import dev.kvorum.kvnode.http.usage.WriteLog;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
@@ -88,7 +88,7 @@ final class PortServices {
     clientResources = Listener.Resources.of(options, RequestMemory::ofClients);
     Clock clock = cluster.overview().clock();
     var usage = new NodeUsage(clock, cluster::state, options.heap()::holdings);
-    var throttle = new UserThrottle();
+    var throttle = new ProcessorThrottle(options.sharing());
     metrics.watchUsers(usage::totals, throttle::throttledUsers);
     writeLog = new WriteLog(options.tracing().writeLog(), clock, metrics::writeLogDropped);
 
@@ -96,7 +96,7 @@ final class PortServices {
         new UsageFilter(
             new Accounting(
                 usage,
-                new RateLimiter(clock, cluster::state),
+                new UserRateLimits(clock, cluster::state),
                 throttle,
                 writeLog,
                 metrics.refusals()));

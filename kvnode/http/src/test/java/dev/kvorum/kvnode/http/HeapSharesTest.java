@@ -62,7 +62,7 @@ class HeapSharesTest {
   void atTheEndOfTheShareForRequestsSmallOnesGoOn() throws IOException {
     HeapAccount account = heap.account(HeapShare.REQUESTS);
     account.add(account.limitBytes());
-    assertRefused("requests", servers.client("POST /kv/default?timeout=1ms", largestBatch()));
+    assertRefused("request-memory", servers.client("POST /kv/default?timeout=1ms", largestBatch()));
     assertOthersGoOn();
     account.release(account.limitBytes());
   }
@@ -131,10 +131,10 @@ class HeapSharesTest {
     assertEquals(200, servers.admin("GET /metrics").status());
   }
 
-  private static void assertRefused(String share, Response response) {
+  private static void assertRefused(String limit, Response response) {
     assertEquals(503, response.status());
     assertEquals("1", response.header("retry-after"));
-    assertTrue(response.text().contains("memory for " + share), response::text);
+    assertTrue(response.text().contains("\"limit\":\"" + limit + "\""), response::text);
   }
 
   private static Response ask(RawConnection client, String head) throws IOException {

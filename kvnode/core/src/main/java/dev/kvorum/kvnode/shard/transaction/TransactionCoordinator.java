@@ -60,8 +60,13 @@ public final class TransactionCoordinator {
     attempts.tick(nowNanos);
   }
 
-  /** Makes attempts until one has a result, but each only if the one before has not committed. */
-  public Outcome.OfWrite commit(String keyspace, Transaction transaction, long deadlineNanos) {
+  /**
+   * Makes attempts until one has a result, but each only if the one before has not committed.
+   *
+   * @param waitUntilNanos an attempt may wait for memory until this time
+   */
+  public Outcome.OfWrite commit(
+      String keyspace, Transaction transaction, long deadlineNanos, long waitUntilNanos) {
     var plan =
         new TransactionPlan(
             transaction, deadlineNanos, node.map().allows(FeatureLevel.WAITING_BY_AGE));
@@ -79,7 +84,7 @@ public final class TransactionCoordinator {
           node.clock().sleepNanos(this, Math.min(plan.pauseNanos(parts.size()), leftNanos / 2));
         }
         hasCrossed = true;
-        outcome = attempt(found.get().id(), plan, parts);
+        outcome = attempt(found.get().id(), plan, parts, waitUntilNanos);
       }
     } while (outcome.isEmpty() && node.clock().nanos() - deadlineNanos < 0);
     Outcome.OfWrite result = plan.result(outcome);
@@ -89,13 +94,11 @@ public final class TransactionCoordinator {
     return router.isClosed(keyspace, result) ? new Outcome.KeyspaceNotReady() : result;
   }
 
-  /** It waits for memory for half of its time at most: a later start would likely be in vain. */
   private Optional<Outcome.OfWrite> attempt(
-      long keyspace, TransactionPlan plan, List<TransactionPart> parts) {
+      long keyspace, TransactionPlan plan, List<TransactionPart> parts, long waitUntilNanos) {
     long bytes = heapBytes(plan.transaction(), parts.size());
-    long now = node.clock().nanos();
     Requester requester = Requester.current();
-    if (!memory.reserve(requester, bytes, now + (plan.deadlineNanos() - now) / 2)) {
+    if (!memory.reserve(requester, bytes, waitUntilNanos)) {
       return Optional.of(new Outcome.Busy(Limit.TRANSACTION_MEMORY));
     }
     var result = new ResultWaiter<Optional<Outcome.OfWrite>>();

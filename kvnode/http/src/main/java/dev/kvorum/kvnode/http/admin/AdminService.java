@@ -1,12 +1,12 @@
 package dev.kvorum.kvnode.http.admin;
 
+import dev.kvorum.kvnode.admission.RequestMemory;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.auth.Gate;
 import dev.kvorum.kvnode.http.common.AuditLog;
 import dev.kvorum.kvnode.http.common.HttpOptions;
 import dev.kvorum.kvnode.http.common.HttpResponse;
-import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.http.usage.ClusterUsage;
 import dev.kvorum.kvnode.http.usage.NodeUsage;

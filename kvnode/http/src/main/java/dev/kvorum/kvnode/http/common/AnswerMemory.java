@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http.common;
 
+import dev.kvorum.kvnode.admission.ValueMemory;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 
 /** The memory of one response, until it is closed. For the thread of its request. */

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http.common;
 
+import dev.kvorum.kvnode.admission.ValueMemory;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.RequestException;

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http.common;
 
 import dev.kvorum.kvnode.access.AllowedSites;
+import dev.kvorum.kvnode.admission.Sharing;
 import dev.kvorum.kvnode.heap.HeapBudget;
 
 /**
@@ -12,6 +13,7 @@ import dev.kvorum.kvnode.heap.HeapBudget;
  * @param sites whose pages may call the ports through a browser
  * @param limits of each port
  * @param heap of the node, from which all ports reserve
+ * @param sharing says whether several users share the node
  */
 public record HttpOptions(
     String host,
@@ -21,7 +23,8 @@ public record HttpOptions(
     HttpLimits limits,
     HttpSecurity security,
     HeapBudget heap,
-    HttpTracing tracing) {
+    HttpTracing tracing,
+    Sharing sharing) {
 
   public HttpOptions(
       String host,
@@ -31,7 +34,16 @@ public record HttpOptions(
       HttpLimits limits,
       HttpSecurity security,
       HeapBudget heap) {
-    this(host, clientPort, adminPort, sites, limits, security, heap, HttpTracing.none());
+    this(
+        host,
+        clientPort,
+        adminPort,
+        sites,
+        limits,
+        security,
+        heap,
+        HttpTracing.none(),
+        new Sharing(System.nanoTime()));
   }
 
   /** Loopback and any free ports: for tests, and for several nodes on one machine. */
@@ -47,18 +59,27 @@ public record HttpOptions(
   }
 
   public HttpOptions with(HttpLimits other) {
-    return new HttpOptions(host, clientPort, adminPort, sites, other, security, heap, tracing);
+    return new HttpOptions(
+        host, clientPort, adminPort, sites, other, security, heap, tracing, sharing);
   }
 
   public HttpOptions with(HttpSecurity other) {
-    return new HttpOptions(host, clientPort, adminPort, sites, limits, other, heap, tracing);
+    return new HttpOptions(
+        host, clientPort, adminPort, sites, limits, other, heap, tracing, sharing);
   }
 
   public HttpOptions with(HeapBudget other) {
-    return new HttpOptions(host, clientPort, adminPort, sites, limits, security, other, tracing);
+    return new HttpOptions(
+        host, clientPort, adminPort, sites, limits, security, other, tracing, sharing);
   }
 
   public HttpOptions with(HttpTracing other) {
-    return new HttpOptions(host, clientPort, adminPort, sites, limits, security, heap, other);
+    return new HttpOptions(
+        host, clientPort, adminPort, sites, limits, security, heap, other, sharing);
+  }
+
+  public HttpOptions with(Sharing other) {
+    return new HttpOptions(
+        host, clientPort, adminPort, sites, limits, security, heap, tracing, other);
   }
 }

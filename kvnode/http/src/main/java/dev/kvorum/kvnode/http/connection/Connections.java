@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http.connection;
 
+import dev.kvorum.kvnode.admission.ConnectionMemory;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.RefusalLog;

@@ -1,9 +1,13 @@
 package dev.kvorum.kvnode.http.connection;
 
 import dev.kvorum.kvnode.access.Tenant;
+import dev.kvorum.kvnode.admission.ConnectionMemory;
+import dev.kvorum.kvnode.admission.RequestsInFlight;
+import dev.kvorum.kvnode.admission.WaitBudget;
 import dev.kvorum.kvnode.fair.Places;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.http.common.AnswerMemory;
+import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.watch.ChangeStream;
 import io.helidon.common.concurrency.limits.Limit;
@@ -11,6 +15,7 @@ import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.spi.ServerConnection;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +66,8 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
 
   // Those of the current request; for the connection's thread.
   private Requester requester = withoutTenant;
-  private @Nullable RequestPlaces requestPlaces;
+  private Optional<WaitBudget> waitBudget = Optional.empty();
+  private @Nullable RequestsInFlight requestPlaces;
   private @Nullable AnswerMemory answerMemory;
   private Places.@Nullable Taken requestPlace;
   private @Nullable ChangeStream watch;
@@ -106,7 +112,7 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
         refuse.run();
         return;
       }
-      Requester.binding(() -> requester)
+      WaitBudget.binding(Requester.binding(() -> requester), () -> waitBudget)
           .where(CURRENT, this)
           .call(
               () -> {
@@ -135,7 +141,8 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
   }
 
   /** Names the limits of the request that has begun. */
-  public void admitTo(RequestPlaces places, AnswerMemory memory) {
+  public void admitTo(RequestsInFlight places, AnswerMemory memory, WaitBudget budget) {
+    waitBudget = Optional.of(budget);
     answerMemory = memory;
     requestPlaces = places;
     requester = withoutTenant;
@@ -155,7 +162,21 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
 
   /** As {@link #admit(String, String)}, for a request that is for no keyspace. */
   public void admit() {
-    requestPlace = Objects.requireNonNull(requestPlaces).take();
+    RequestsInFlight places = Objects.requireNonNull(requestPlaces);
+    requestPlace =
+        places
+            .take()
+            .orElseThrow(
+                () ->
+                    Problem.busy(
+                            places.limit(),
+                            "The node answers " + places.max() + " such requests at a time.")
+                        .asException());
+  }
+
+  /** The lines, pages and changes that a response goes on to read have deadlines of their own. */
+  public void beginResponse() {
+    waitBudget = Optional.empty();
   }
 
   private void releaseRequestPlace() {
@@ -169,8 +190,12 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
     return Objects.requireNonNull(answerMemory);
   }
 
+  public ConnectionMemory.Place place() {
+    return place;
+  }
+
   /** If not, it has a spare place, which other connections wait for. */
-  public boolean isLasting() {
+  boolean isLasting() {
     return place.isLasting();
   }
 
@@ -296,6 +321,7 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
 
   private void endRequest() {
     releaseRequestPlace();
+    place.endWatch();
     owner.requestEnded();
     if (watch != null) {
       watch.close();

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http.connection;
 
+import dev.kvorum.kvnode.admission.ConnectionMemory;
 import io.helidon.common.buffers.BufferData;
 import io.helidon.common.buffers.DataReader;
 import io.helidon.common.buffers.DataWriter;

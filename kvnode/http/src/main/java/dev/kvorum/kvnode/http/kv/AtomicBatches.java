@@ -1,5 +1,8 @@
 package dev.kvorum.kvnode.http.kv;
 
+import dev.kvorum.kvnode.admission.RequestMemory;
+import dev.kvorum.kvnode.admission.ValueMemory;
+import dev.kvorum.kvnode.admission.WaitBudget;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.BodyReader;
 import dev.kvorum.kvnode.http.common.CacheControl;
@@ -9,9 +12,7 @@ import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.QueryParameters;
-import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
-import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.http.usage.RequestUsage;
 import dev.kvorum.kvnode.shard.machine.command.RequestId;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
@@ -70,7 +71,7 @@ final class AtomicBatches {
     Optional<RequestId> requestId = RequestIds.of(queryParameters, request.headers());
     Duration timeout = RequestOptions.timeout(queryParameters, limits);
     LineFormat format = LineFormat.of(queryParameters);
-    long readUntil = System.nanoTime() + timeout.toNanos();
+    long readUntil = System.nanoTime() + WaitBudget.restNanos(timeout);
     try (var read =
         BodyReader.readValue(request, HttpLimits.ATOMIC_BATCH_BYTES_MAX, bodies, readUntil)) {
       var body = new BatchBody(read.value(), format);
@@ -86,7 +87,8 @@ final class AtomicBatches {
       Transaction transaction = transaction(lines, requestId, body);
       // As for a single request, the time starts when the body has arrived.
       long began = System.nanoTime();
-      HttpResponse response = write(keyspace, transaction, body, format, began + timeout.toNanos());
+      HttpResponse response =
+          write(keyspace, transaction, body, format, began + WaitBudget.restNanos(timeout));
       return slowRequests.check(request, keyspace, transaction.key(), began, response);
     }
   }

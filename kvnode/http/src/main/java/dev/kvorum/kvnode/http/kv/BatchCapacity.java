@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.http.kv;
 
+import dev.kvorum.kvnode.admission.RequestMemory;
+import dev.kvorum.kvnode.admission.ValueMemory;
 import dev.kvorum.kvnode.fair.FairPool;
 import dev.kvorum.kvnode.fair.PoolSize;
 import dev.kvorum.kvnode.fair.Requester;
@@ -7,8 +9,6 @@ import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.Problems;
-import dev.kvorum.kvnode.http.common.RequestMemory;
-import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,8 @@
 package dev.kvorum.kvnode.http.kv;
 
+import dev.kvorum.kvnode.admission.RequestMemory;
+import dev.kvorum.kvnode.admission.ValueMemory;
+import dev.kvorum.kvnode.admission.WaitBudget;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.BodyReader;
 import dev.kvorum.kvnode.http.common.CacheControl;
@@ -11,8 +14,6 @@ import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.QueryParameters;
-import dev.kvorum.kvnode.http.common.RequestMemory;
-import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
@@ -97,13 +98,13 @@ final class BatchService {
     if (refusal.isPresent()) {
       return OutcomeResponses.of(refusal.get());
     }
-    long readUntil = System.nanoTime() + timeout.toNanos();
+    long readUntil = System.nanoTime() + WaitBudget.restNanos(timeout);
     if (!awaitRoomForLines(request, readUntil)) {
       return Problems.busy(Limit.REQUEST_MEMORY);
     }
     try (var read = BodyReader.readValue(request, HttpLimits.BATCH_BYTES_MAX, bodies, readUntil)) {
       // As for a single request, the time starts when the body has arrived.
-      long deadlineNanos = System.nanoTime() + timeout.toNanos();
+      long deadlineNanos = System.nanoTime() + WaitBudget.restNanos(timeout);
       var body = new BatchBody(read.value(), format);
       int bytes = parsedBytes(body);
       if (!lines.reserve(bytes, deadlineNanos)) {

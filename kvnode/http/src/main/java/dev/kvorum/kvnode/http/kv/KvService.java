@@ -1,6 +1,9 @@
 package dev.kvorum.kvnode.http.kv;
 
 import dev.kvorum.kvnode.access.Right;
+import dev.kvorum.kvnode.admission.RequestMemory;
+import dev.kvorum.kvnode.admission.ValueMemory;
+import dev.kvorum.kvnode.admission.WaitBudget;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.auth.Gate;
 import dev.kvorum.kvnode.http.common.AllowedMethods;
@@ -14,10 +17,8 @@ import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.QueryParameters;
-import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.TimeToLive;
 import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
-import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.http.connection.TrackedConnection;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.log.FeatureLevel;
@@ -155,7 +156,7 @@ public final class KvService implements Gate.Guarded {
     long began = System.nanoTime();
     HttpResponse response =
         response(
-            store.read(keyspace, key, consistency, began + timeout.toNanos()),
+            store.read(keyspace, key, consistency, began + WaitBudget.restNanos(timeout)),
             preconditions,
             type,
             request);
@@ -198,7 +199,7 @@ public final class KvService implements Gate.Guarded {
             request,
             limits.valueBytesMax(),
             bodies,
-            System.nanoTime() + options.timeout().toNanos())) {
+            System.nanoTime() + WaitBudget.restNanos(options.timeout()))) {
       var put = new Command.Put(key, body.value(), ttl, options.condition(), options.requestId());
       return write(request, writes, keyspace, put, options);
     }
@@ -288,7 +289,8 @@ public final class KvService implements Gate.Guarded {
     long began = System.nanoTime();
     try {
       Outcome outcome =
-          writes.write(keyspace, command, preconditions, began + options.timeout().toNanos());
+          writes.write(
+              keyspace, command, preconditions, began + WaitBudget.restNanos(options.timeout()));
       HttpResponse response = OutcomeResponses.ofWrite(outcome, command, preconditions);
       return slowRequests.check(request, keyspace, command.key(), began, response);
     } catch (RuntimeException | Error e) {

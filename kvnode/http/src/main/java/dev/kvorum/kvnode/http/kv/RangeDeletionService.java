@@ -1,6 +1,9 @@
 package dev.kvorum.kvnode.http.kv;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.kvnode.admission.RequestMemory;
+import dev.kvorum.kvnode.admission.ValueMemory;
+import dev.kvorum.kvnode.admission.WaitBudget;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.fair.Requester;
@@ -13,9 +16,7 @@ import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
-import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
-import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
@@ -75,7 +76,7 @@ final class RangeDeletionService {
               + " atomic. Delete single keys, or send an atomic batch.");
     }
     BodyReader.discard(request, limits.valueBytesMax());
-    long deadlineNanos = System.nanoTime() + parameters.timeout().toNanos();
+    long deadlineNanos = System.nanoTime() + WaitBudget.restNanos(parameters.timeout());
     boolean hasRoom = deletions.tryReserve(DELETION_BYTES);
     if (!hasRoom && !deletions.reserve(SHORT_DELETION_BYTES, deadlineNanos)) {
       return Problems.busy(Limit.REQUEST_MEMORY);

@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.http.kv;
 
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.QueryParameters;
-import dev.kvorum.kvnode.http.usage.UserThrottle;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import java.time.Duration;
@@ -29,8 +28,7 @@ final class RequestOptions {
   }
 
   static Duration timeout(QueryParameters queryParameters, HttpLimits limits, Duration byDefault) {
-    return UserThrottle.restOf(
-        queryParameters.duration("timeout", limits.timeouts().requestMax()).orElse(byDefault));
+    return queryParameters.duration("timeout", limits.timeouts().requestMax()).orElse(byDefault);
   }
 
   /**

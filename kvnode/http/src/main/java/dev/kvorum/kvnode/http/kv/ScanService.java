@@ -1,5 +1,8 @@
 package dev.kvorum.kvnode.http.kv;
 
+import dev.kvorum.kvnode.admission.RequestMemory;
+import dev.kvorum.kvnode.admission.ValueMemory;
+import dev.kvorum.kvnode.admission.WaitBudget;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.CacheControl;
@@ -8,8 +11,6 @@ import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.QueryParameters;
-import dev.kvorum.kvnode.http.common.RequestMemory;
-import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.http.usage.RequestUsage;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
@@ -77,7 +78,7 @@ final class ScanService {
   HttpResponse answer(String keyspace, ServerRequest request, Caller caller) {
     QueryParameters queryParameters = QueryParameters.of(request.prologue(), ScanParameters.KNOWN);
     long deadlineNanos =
-        System.nanoTime() + RequestOptions.timeout(queryParameters, limits).toNanos();
+        System.nanoTime() + WaitBudget.restNanos(RequestOptions.timeout(queryParameters, limits));
     LineFormat format = LineFormat.of(queryParameters);
     var pagedScan =
         new PagedScan(

@@ -3,11 +3,13 @@ package dev.kvorum.kvnode.http.kv;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.kvnode.http.auth.Gate;
 import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.Service;
 import dev.kvorum.kvnode.http.connection.TrackedConnection;
 import dev.kvorum.kvnode.http.usage.Accounting;
 import dev.kvorum.kvnode.http.usage.PacedOutput;
 import dev.kvorum.kvnode.http.usage.RequestUsage;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
 import java.util.function.BooleanSupplier;
@@ -64,15 +66,20 @@ public record UsageFilter(Accounting accounting) {
     return (request, caller) ->
         request.prologue().method().text().equals("GET")
                 && !request.prologue().uriPath().rawPath().startsWith(AdminRoutes.MAKE_CUT.path())
-            ? accounting
-                .throttle()
-                .report(caller.name(), request, () -> service.answer(request, caller))
+            ? report(caller.name(), () -> service.answer(request, caller))
             : service.answer(request, caller);
   }
 
   /** For a service that knows no users. It counts as one. */
   public Service ofPublic(String path, Service service) {
-    return request -> accounting.throttle().report(path, request, () -> service.answer(request));
+    return request -> report(path, () -> service.answer(request));
+  }
+
+  private HttpResponse report(String user, Supplier<HttpResponse> service) {
+    return accounting
+        .throttle()
+        .serveReport(user, TrackedConnection.current().place(), service)
+        .orElse(Problems.busy(Limit.PROCESSOR_TIME));
   }
 
   private static HttpResponse again(HttpResponse refusal) {

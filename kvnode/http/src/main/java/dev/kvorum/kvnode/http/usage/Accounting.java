@@ -1,11 +1,13 @@
 package dev.kvorum.kvnode.http.usage;
 
+import dev.kvorum.kvnode.admission.ProcessorThrottle;
+import dev.kvorum.kvnode.admission.UserRateLimits;
 import dev.kvorum.kvnode.http.common.RefusalLog;
 
 /** Where the requests of a node are counted, limited and logged. */
 public record Accounting(
     NodeUsage usage,
-    RateLimiter limiter,
-    UserThrottle throttle,
+    UserRateLimits limiter,
+    ProcessorThrottle throttle,
     WriteLog writes,
     RefusalLog refusals) {}

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.http.usage;
 
 import dev.kvorum.client.admin.TopInfo;
 import dev.kvorum.client.admin.TopInfo.Counts;
+import dev.kvorum.kvnode.admission.UserLoad;
 import dev.kvorum.kvnode.text.Base64Text;
 import java.util.Arrays;
 import java.util.List;

@@ -3,6 +3,8 @@ package dev.kvorum.kvnode.http.usage;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.client.admin.TopInfo.Counts;
 import dev.kvorum.kvnode.access.Tenant;
+import dev.kvorum.kvnode.admission.Allowance;
+import dev.kvorum.kvnode.admission.UserLoad;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.AuditLog;
@@ -10,14 +12,19 @@ import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
+import dev.kvorum.kvnode.http.common.Problem;
+import dev.kvorum.kvnode.http.common.ProblemType;
+import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.ThrownResponses;
 import dev.kvorum.kvnode.http.connection.TrackedConnection;
 import dev.kvorum.kvnode.http.metrics.RequestKind;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import io.helidon.http.Header;
 import io.helidon.http.HeaderNames;
+import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
 import java.util.List;
@@ -75,15 +82,20 @@ public final class RequestUsage {
   /** Answers with the service, unless the user is beyond its limits or its share. */
   public HttpResponse answer(Supplier<HttpResponse> service) {
     long declared = declaredBytes();
-    Optional<HttpResponse> refusal = allowance().flatMap(allowance -> allowance.admit(declared));
+    Optional<HttpResponse> refusal =
+        allowance().flatMap(allowance -> allowance.admit(declared)).map(this::rateLimited);
     UserLoad load = load();
     HttpResponse response;
     if (refusal.isPresent()) {
       response = refusal.get();
-    } else if (node.throttle().isShared()) {
+    } else if (node.throttle().isActive()) {
       response =
           node.throttle()
-              .answer(load, request, declared, () -> admitted(service, declared))
+              .serve(
+                  load,
+                  TrackedConnection.current().place(),
+                  declared,
+                  () -> admitted(service, declared))
               .orElseGet(() -> throttled(declared));
     } else { // with a short stack, which each wait of a virtual thread copies
       load.charge(UserLoad.REQUEST_BYTES + declared);
@@ -180,7 +192,19 @@ public final class RequestUsage {
 
   private HttpResponse throttled(long declaredBytes) {
     allowance().ifPresent(allowance -> allowance.take(-1, -declaredBytes));
-    return UserThrottle.REFUSAL;
+    return Problems.busy(Limit.PROCESSOR_TIME);
+  }
+
+  private HttpResponse rateLimited(Allowance.Exceeded exceeded) {
+    String detail =
+        "Nothing was done. The %s of user %s are limited to %d a second on each node: send this request again in %d s. If a KVUser manages the user, its spec.limits changes the limit; otherwise 'kv users limit' does."
+            .formatted(
+                exceeded.limit() == Limit.USER_BYTE_RATE ? "bytes" : "requests",
+                limitedUser,
+                exceeded.perSecond(),
+                exceeded.secondsToWait());
+    return Problems.answer(Problem.of(ProblemType.RATE_LIMITED, detail).at(exceeded.limit()))
+        .with(HeaderValues.create(HeaderNames.RETRY_AFTER, exceeded.secondsToWait()));
   }
 
   private void chunkReceived(int bytes) {

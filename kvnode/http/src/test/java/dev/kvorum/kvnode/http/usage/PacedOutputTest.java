@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.http.usage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.access.RateLimits;
+import dev.kvorum.kvnode.admission.Allowance;
 import dev.kvorum.kvnode.shard.replica.FakeClock;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,7 +18,7 @@ class PacedOutputTest {
   @Test
   void aWatchSendsAtTheRateAndLeavesRoomForRequests() throws IOException {
     var clock = new FakeClock();
-    var allowance = new Allowance("shop", new RateLimits(0, 1000), clock);
+    var allowance = new Allowance(new RateLimits(0, 1000), clock);
     List<Integer> flushed = new ArrayList<>();
     var client =
         new ByteArrayOutputStream() {

@@ -1,13 +1,6 @@
-package dev.kvorum.kvnode.http.usage;
+package dev.kvorum.kvnode.admission;
 
-import dev.kvorum.client.http.DurationText;
-import dev.kvorum.kvnode.http.common.HttpResponse;
-import dev.kvorum.kvnode.http.common.Problems;
-import dev.kvorum.kvnode.http.common.QueryParameters;
-import dev.kvorum.kvnode.http.connection.TrackedConnection;
-import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.replica.Clock;
-import io.helidon.webserver.http.ServerRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +13,7 @@ import java.util.function.Supplier;
  * Shares the processors' time. While threads wait for a processor, and a user of keys has little
  * load, those with the most are slowed down to one {@link ThrottleRate}. Thread-safe.
  */
-public final class UserThrottle {
+public final class ProcessorThrottle {
   /** A user counts as present for so long after its last request, or the last bytes of a watch. */
   private static final long PRESENT_NANOS = Duration.ofSeconds(30).toNanos();
 
@@ -30,62 +23,57 @@ public final class UserThrottle {
   /** A report or a file weighs as much as so many bytes. */
   private static final int REPORT_BYTES = 64 << 10;
 
-  private static final ScopedValue<Long> WAITED_NANOS = ScopedValue.newInstance();
-
-  static final HttpResponse REFUSAL = Problems.busy(Limit.PROCESSOR_TIME);
-
+  private final Sharing sharing;
   private final Map<String, UserLoad> ofKeys = new ConcurrentHashMap<>();
 
-  /** Apart, so that a throttled user can see why, and nobody is throttled for Prometheus' sake. */
+  /**
+   * Requests for reports are counted separately. So a throttled user can still read the status, and
+   * nobody is throttled to make room for the scrapes of Prometheus.
+   */
   private final Map<String, UserLoad> ofReports = new ConcurrentHashMap<>();
 
   private final AtomicBoolean isAdjusting = new AtomicBoolean();
 
-  /** The caller must not keep it while it waits for a client. */
-  UserLoad of(String user) {
-    return loadOf(user, ofKeys, isShared());
+  public ProcessorThrottle(Sharing sharing) {
+    this.sharing = sharing;
   }
 
-  boolean isShared() {
-    return ofKeys.size() > 1;
+  /**
+   * The load of a user's keys and watches. The caller must not keep it while it waits for a client.
+   */
+  public UserLoad of(String user) {
+    sharing.noteUse(user);
+    return loadOf(user, ofKeys, isActive());
   }
 
-  /** Answers a request for a status, for metrics or for a file when it is the user's turn. */
-  public HttpResponse report(String user, ServerRequest request, Supplier<HttpResponse> service) {
-    return answer(loadOf(user, ofReports, true), request, REPORT_BYTES, service).orElse(REFUSAL);
+  /** Otherwise no request for keys waits here, and the caller only charges its load. */
+  public boolean isActive() {
+    return sharing.isShared();
   }
 
-  /** Empty if the request didn't get its turn. */
-  Optional<HttpResponse> answer(
-      UserLoad load, ServerRequest request, long bytes, Supplier<HttpResponse> service) {
-    if (isShared() && load.hasManyRequests() && !TrackedConnection.current().isLasting()) {
-      return Optional.empty(); // the new connections of other users wait for this one's place
+  /** As {@link #serve}, for a request for a status, for metrics or for a file. */
+  public <T> Optional<T> serveReport(
+      String user, ConnectionMemory.Place connection, Supplier<T> service) {
+    return serve(loadOf(user, ofReports, true), connection, REPORT_BYTES, service);
+  }
+
+  /**
+   * Serves a request when it is its user's turn; empty if that takes too long. A request on a spare
+   * connection never waits, because the new connections of other users need its place.
+   */
+  public <T> Optional<T> serve(
+      UserLoad load, ConnectionMemory.Place connection, long bytes, Supplier<T> service) {
+    if (isActive() && load.hasManyRequests() && !connection.isLasting()) {
+      return Optional.empty();
     }
+    WaitBudget budget = WaitBudget.current(Clock.SYSTEM);
     return load.serve(
         bytes,
-        () -> waitNanosMax(request),
-        waited ->
-            waited == 0
-                ? service.get()
-                : ScopedValue.where(WAITED_NANOS, waited).call(service::get));
-  }
-
-  /** What the current request has left of its timeout after the wait for its turn. */
-  public static Duration restOf(Duration timeout) {
-    return WAITED_NANOS.isBound() ? timeout.minusNanos(WAITED_NANOS.get()) : timeout;
-  }
-
-  private static long waitNanosMax(ServerRequest request) {
-    if (!TrackedConnection.current().isLasting()) {
-      return 0;
-    }
-    Duration longest = Duration.ofNanos(2 * UserLoad.WAIT_NANOS_MAX);
-    return QueryParameters.peek(request.prologue(), "timeout")
-            .flatMap(DurationText::parse)
-            .filter(timeout -> timeout.compareTo(longest) < 0)
-            .orElse(longest)
-            .toNanos()
-        / 2;
+        () -> connection.isLasting() ? budget.entryWaitMax().toNanos() : 0,
+        waitedNanos -> {
+          budget.addWait(waitedNanos);
+          return service.get();
+        });
   }
 
   private UserLoad loadOf(String user, Map<String, UserLoad> users, boolean hasOthers) {

@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.http.usage;
+package dev.kvorum.kvnode.admission;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

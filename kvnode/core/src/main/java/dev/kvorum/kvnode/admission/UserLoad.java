@@ -1,6 +1,5 @@
-package dev.kvorum.kvnode.http.usage;
+package dev.kvorum.kvnode.admission;
 
-import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
 import java.util.Optional;
@@ -12,22 +11,25 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /**
- * Measures the load of one user in bytes, and lets its requests wait while the {@link UserThrottle}
- * limits it. Thread-safe.
+ * Measures the load of one user in bytes, and lets its requests wait while the {@link
+ * ProcessorThrottle} limits it. Thread-safe.
  */
-final class UserLoad {
+public final class UserLoad {
   static final double UNLIMITED = Double.POSITIVE_INFINITY;
 
   /** A request weighs as much as so many bytes. */
-  static final int REQUEST_BYTES = 4 << 10;
+  public static final int REQUEST_BYTES = 4 << 10;
 
   /** Time in the node weighs, too: a count or a touch may read megabytes and send none. */
   private static final int NANOS_PER_BYTE = 1_000;
 
-  /** But only with more requests at a time. Those of a quiet user are slow because of others. */
+  /**
+   * A user's time in the node counts only while the user has more than so many requests open. The
+   * requests of a quiet user are slow because of other users, and must not get it throttled.
+   */
   private static final int FEW_REQUESTS = 16;
 
-  static final long WAIT_NANOS_MAX = ValueMemory.WAIT_MAX.toNanos();
+  static final long WAIT_NANOS_MAX = WaitBudget.ENTRY_WAIT_MAX.toNanos();
 
   /** Less than a request waits, so that the first in line gets its turn. */
   private static final long DEBT_NANOS_MAX = WAIT_NANOS_MAX * 3 / 4;
@@ -41,7 +43,7 @@ final class UserLoad {
   /** Bodies are discarded at up to so many times the limit. */
   private static final int DISCARD_FACTOR_MAX = 16;
 
-  /** They pass through the heap, and would keep a small one in full collections. */
+  /** Discarded bodies pass through the heap, and would keep a small one in full collections. */
   private static final int HEAP_BYTES_PER_DISCARD_FACTOR = 28 << 20;
 
   private static final double NANOS_PER_SECOND = 1e9;
@@ -142,7 +144,7 @@ final class UserLoad {
     expectedPaidNanos = plus(expectedPaidNanos, bytes);
   }
 
-  void charge(long bytes) {
+  public void charge(long bytes) {
     lastUseNanos = clock.nanos();
     bytesInPeriod.addAndGet(bytes);
     if (isThrottled()) {
@@ -164,12 +166,12 @@ final class UserLoad {
   }
 
   /** How long a response has to pause now. */
-  synchronized Duration pause() {
+  public synchronized Duration pause() {
     return Duration.ofNanos(nanosUntil(paidNanos));
   }
 
   /** Whether the body of a refused request may be read. Otherwise refusals overload the node. */
-  synchronized boolean mayDiscard(long bodyBytes, long heapBytes) {
+  public synchronized boolean mayDiscard(long bodyBytes, long heapBytes) {
     if (discardedNanos - clock.nanos() > DEBT_NANOS_MAX / 2) {
       return false;
     }

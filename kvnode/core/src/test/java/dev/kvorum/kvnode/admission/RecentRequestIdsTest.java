@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.shard.route;
+package dev.kvorum.kvnode.admission;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.http.connection;
+package dev.kvorum.kvnode.admission;
 
 import dev.kvorum.kvnode.access.Tenant;
 import dev.kvorum.kvnode.fair.FairPool;
@@ -42,7 +42,7 @@ public final class ConnectionMemory {
   /** As read, and as parsed. */
   private static final int HEAD_COPIES = 2;
 
-  enum Kind {
+  public enum Kind {
     LASTING,
     SPARE,
     REFUSED
@@ -80,14 +80,14 @@ public final class ConnectionMemory {
     return lastingMax + spareMax;
   }
 
-  boolean hasSparePlace() {
+  public boolean hasSparePlace() {
     return spare.availablePermits() > 0;
   }
 
   /**
    * @param waitMax for a spare place, where other shares or ports have taken the memory
    */
-  Place take(Duration waitMax) {
+  public Place take(Duration waitMax) {
     if (lasting.tryAcquire()) {
       if (account.tryReserve(bytesEach)) {
         return new Place(Kind.LASTING);
@@ -109,7 +109,7 @@ public final class ConnectionMemory {
   }
 
   /** The memory of one connection; for its thread. */
-  final class Place {
+  public final class Place {
     private final Kind kind;
     private long headBytes;
     private volatile @Nullable Requester owner;
@@ -119,12 +119,12 @@ public final class ConnectionMemory {
       this.kind = kind;
     }
 
-    Kind kind() {
+    public Kind kind() {
       return kind;
     }
 
     /** Counts the connection for the tenant of its first request. */
-    void assign(Requester requester) {
+    public void assign(Requester requester) {
       if (owner != null) {
         return;
       }
@@ -137,11 +137,11 @@ public final class ConnectionMemory {
     }
 
     /** Whether it may serve further requests. Any thread. */
-    boolean isLasting() {
+    public boolean isLasting() {
       return kind == Kind.LASTING || owner != null || reservedWatcher != null;
     }
 
-    boolean tryAdmitWatch(Requester requester) {
+    public boolean tryAdmitWatch(Requester requester) {
       if (reservedWatcher != null || hasRoomForWatch(requester.tenant())) {
         return true;
       }
@@ -150,6 +150,15 @@ public final class ConnectionMemory {
       }
       reservedWatcher = requester;
       return true;
+    }
+
+    /** Gives back the place in the watches' reserve, if the connection has one. */
+    public void endWatch() {
+      Requester watcher = reservedWatcher;
+      if (watcher != null) {
+        reservedWatcher = null;
+        ofWatches.release(watcher, 1);
+      }
     }
 
     /** Watches stay for long, so they leave the last places to other requests and tenants. */
@@ -162,7 +171,7 @@ public final class ConnectionMemory {
     }
 
     /** Whether there is room for a request line and headers of this size. */
-    boolean tryHoldHead(int bytes) {
+    public boolean tryHoldHead(int bytes) {
       long more = (long) HEAD_COPIES * (bytes - SMALL_HEAD_BYTES) - headBytes;
       if (more <= 0) {
         return true;
@@ -176,16 +185,14 @@ public final class ConnectionMemory {
       return true;
     }
 
-    void release() {
+    public void release() {
       Requester counted = owner;
       if (counted != null && kind == Kind.LASTING) {
         held.add(counted.tenant(), -1);
       } else if (counted != null) {
         ofTenants.release(counted, 1);
       }
-      if (reservedWatcher != null) {
-        ofWatches.release(reservedWatcher, 1);
-      }
+      endWatch();
       account.release(bytesEach + headBytes);
       switch (kind) {
         case LASTING -> lasting.release();

@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.http.common;
+package dev.kvorum.kvnode.admission;
 
 import dev.kvorum.kvnode.fair.FairPool;
 import dev.kvorum.kvnode.fair.PoolSize;
@@ -9,9 +9,9 @@ import dev.kvorum.kvnode.shard.replica.Clock;
 import java.util.concurrent.Semaphore;
 
 /**
- * Divides the heap's share for requests among the stages of requests. A request passes its stages
- * in one order, and a stage that is empty may use the overdraft: so no two requests wait for each
- * other.
+ * Divides the heap's share for requests among the phases of requests: body, lines, response. A
+ * request passes its phases in one order, and a phase that is empty may use the overdraft: so no
+ * two requests wait for each other.
  */
 public final class RequestMemory {
   private static final int ADMIN_OVERDRAFT_BYTES = 2 << 20;
@@ -38,7 +38,7 @@ public final class RequestMemory {
 
   /**
    * @param name of the pool, as in {@link HeapBudget#ledger}
-   * @param bytesMax of the values in this stage together
+   * @param bytesMax of the values in this phase together
    * @param copies how often the heap holds each of them
    */
   public ValueMemory stage(String name, long bytesMax, int copies) {
@@ -47,7 +47,7 @@ public final class RequestMemory {
     return new ValueMemory(pool(name, size), copies);
   }
 
-  /** A stage of admin requests. */
+  /** A phase of admin requests. */
   public ValueMemory stage(long bytesMax, int copies) {
     return stage("admin-bytes", bytesMax, copies);
   }

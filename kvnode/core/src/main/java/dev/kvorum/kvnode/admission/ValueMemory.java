@@ -1,11 +1,12 @@
-package dev.kvorum.kvnode.http.common;
+package dev.kvorum.kvnode.admission;
 
 import dev.kvorum.kvnode.fair.FairPool;
 import dev.kvorum.kvnode.fair.Requester;
+import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
 
 /**
- * Limits the memory of large values, in one stage of requests. Small values never wait: they count
+ * Limits the memory of large values, in one phase of requests. Small values never wait: they count
  * as part of their connection. For the threads of a request: it counts for the current {@link
  * Requester}.
  */
@@ -13,11 +14,8 @@ public final class ValueMemory {
 
   public static final int SMALL_BYTES_MAX = 4 << 10;
 
-  /**
-   * How long a request waits for memory. A client that is refused at once resends the whole body at
-   * once, and discarding it takes time from other requests.
-   */
-  public static final Duration WAIT_MAX = Duration.ofSeconds(2);
+  /** The work for a response is done, so its wait is no part of the {@link WaitBudget}. */
+  private static final Duration RESPONSE_WAIT_MAX = Duration.ofSeconds(2);
 
   private final FairPool pool;
   private final long copies;
@@ -29,7 +27,8 @@ public final class ValueMemory {
 
   /** For a value that is in the heap already, as {@link FairPool#claim}. */
   public boolean claim(int bytes) {
-    return bytes <= SMALL_BYTES_MAX || pool.claim(Requester.current(), counted(bytes), WAIT_MAX);
+    return bytes <= SMALL_BYTES_MAX
+        || pool.claim(Requester.current(), counted(bytes), RESPONSE_WAIT_MAX);
   }
 
   /** Reserves memory if there is room now; the caller then gives it back. */
@@ -42,11 +41,9 @@ public final class ValueMemory {
     if (bytes <= SMALL_BYTES_MAX) {
       return true;
     }
-    long now = System.nanoTime();
-    return pool.reserve(
-        Requester.current(),
-        counted(bytes),
-        now + Math.min(WAIT_MAX.toNanos(), deadlineNanos - now));
+    WaitBudget budget = WaitBudget.current(Clock.SYSTEM);
+    long untilNanos = System.nanoTime() + budget.entryWaitMax(deadlineNanos).toNanos();
+    return budget.count(() -> pool.reserve(Requester.current(), counted(bytes), untilNanos));
   }
 
   /** Counts a value that has turned out larger or smaller, and can't be refused. */

@@ -1,28 +1,36 @@
-package dev.kvorum.kvnode.fair;
+package dev.kvorum.kvnode.admission;
 
+import dev.kvorum.kvnode.fair.FairPool;
+import dev.kvorum.kvnode.fair.PoolSize;
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
- * Limits the bytes of large writes that a shared node has under way. A {@link QueueLimit} comes too
- * late for them: one burst is seconds of work for the shards. Any thread.
+ * Limits the bytes of large writes that a shared node has under way. {@link ShardWrites} would
+ * react too late: it notices a queue only when writes end, and one burst of large writes is seconds
+ * of work for the shards. Any thread.
  */
-final class LargeWrites {
+final class LargeWrites implements WriteStage {
   private static final int SMALL_BYTES = 16 << 10;
   private static final int BYTES_MAX = 4 << 20;
 
+  private final Sharing sharing;
   private final FairPool pool;
   private final Clock clock;
   private final Map<FairPool.Turn, Long> beganNanos = new ConcurrentHashMap<>();
 
-  LargeWrites(HeapBudget heap, Clock clock) {
+  LargeWrites(Sharing sharing, HeapBudget heap, Clock clock) {
+    this.sharing = sharing;
     this.clock = clock;
     pool =
         new FairPool(
@@ -31,29 +39,30 @@ final class LargeWrites {
             clock);
   }
 
-  /** Empty also if it gets no turn in half of its time. */
-  <T> Optional<T> send(Command command, long deadlineNanos, Supplier<Optional<T>> write) {
-    int bytes = valueBytes(command);
-    if (bytes <= SMALL_BYTES) {
-      return write.get();
-    }
-    FairPool.Turn turn = pool.enqueue(Requester.current(), bytes);
+  @Override
+  public boolean counts(Write write) {
+    return sharing.isShared() && valueBytes(write.command()) > SMALL_BYTES;
+  }
+
+  @Override
+  public List<Outcome.OfWrite> admit(Write write, Function<Write, List<Outcome.OfWrite>> next) {
+    FairPool.Turn turn = pool.enqueue(Requester.current(), valueBytes(write.command()));
     try (turn) {
-      if (!turn.await(deadlineNanos - (deadlineNanos - clock.nanos()) / 2)) {
-        return Optional.empty();
+      if (!turn.await(write.waitUntilNanos())) {
+        return write.refused(new Outcome.Busy(Limit.LARGE_WRITES));
       }
       beganNanos.put(turn, clock.nanos());
-      return write.get();
+      return next.apply(write);
     } finally {
       beganNanos.remove(turn);
     }
   }
 
-  /** A write that is stuck must not keep those of other shards out. */
+  /** A write that is stuck no longer counts: it must not keep the writes of other shards out. */
   void tick(long nowNanos) {
     beganNanos.forEach(
         (turn, began) -> {
-          if (nowNanos - began >= ShardQueues.STUCK_NANOS) {
+          if (nowNanos - began >= ShardWrites.STUCK_NANOS) {
             turn.close();
           }
         });

@@ -1,6 +1,7 @@
-package dev.kvorum.kvnode.http.connection;
+package dev.kvorum.kvnode.admission;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.access.Tenant;
@@ -54,6 +55,23 @@ class ConnectionMemoryTest {
       assertEquals(spare / 2 + spare / 4, watches.size());
       watches.forEach(ConnectionMemory.Place::release);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {ConnectionMemory.PLAIN_BYTES, ConnectionMemory.TLS_BYTES})
+  void aConnectionWhoseWatchHasEndedLeavesTheReserveToTheNextWatch(int bytesEach) {
+    memory = new ConnectionMemory(new HeapBudget(1 << 30), bytesEach, LASTING);
+    connect("noisy", LASTING);
+    var watches =
+        IntStream.range(0, 100).boxed().flatMap(user -> watch("user" + user).stream()).toList();
+    assertEquals(Optional.empty(), watch("late"));
+
+    watches.getLast().endWatch();
+
+    assertFalse(watches.getLast().isLasting());
+    assertTrue(watch("late").isPresent());
+    watches.getLast().release();
+    assertEquals(Optional.empty(), watch("later"), "the place was given back only once");
   }
 
   private void connectWithoutRequest(int count) {

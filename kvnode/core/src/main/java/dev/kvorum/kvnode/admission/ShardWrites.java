@@ -1,34 +1,32 @@
-package dev.kvorum.kvnode.fair;
+package dev.kvorum.kvnode.admission;
 
+import dev.kvorum.kvnode.fair.FairPool;
+import dev.kvorum.kvnode.fair.PoolSize;
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.command.Command;
-import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the queues of shards short while several users use this node. A shard serves writes in the
- * order of their arrival, and knows no users. So those beyond its {@link QueueLimit} wait here, in
- * a {@link FairPool}. Any thread.
+ * Limits the writes that a shared node has under way in each shard. A shard serves writes in the
+ * order of their arrival, and knows no users, so a quiet user's write would wait behind a whole
+ * flood. The writes beyond a {@link QueueLimit} therefore wait here, where the quiet user goes
+ * first. Any thread.
  */
-public final class ShardQueues {
-
-  /** The node counts as shared for so long after two users have used it. */
-  private static final long SHARED_NANOS = Duration.ofSeconds(30).toNanos();
+final class ShardWrites implements WriteStage {
 
   /**
    * If no write ends for so long, the shard waits for a leader or a lock, and a limit is no use.
@@ -46,81 +44,40 @@ public final class ShardQueues {
   private final LongUnaryOperator backlog;
   private final HeapBudget heap;
   private final Clock clock;
-  private final LargeWrites largeWrites;
+  private final Sharing sharing;
   private final Map<Long, OfShard> byShard = new ConcurrentHashMap<>();
-  private volatile @Nullable String firstUser;
-  private volatile boolean hasSecondUser;
-  private volatile boolean wasShared;
-  private long periodStartNanos;
 
   /**
    * @param backlog by shard, how many committed entries its replica here has yet to apply
    */
-  public ShardQueues(ClusterMap map, LongUnaryOperator backlog, HeapBudget heap, Clock clock) {
+  ShardWrites(
+      Sharing sharing, ClusterMap map, LongUnaryOperator backlog, HeapBudget heap, Clock clock) {
+    this.sharing = sharing;
     this.backlog = backlog;
     this.map = map;
     this.heap = heap;
     this.clock = clock;
-    largeWrites = new LargeWrites(heap, clock);
-    periodStartNanos = clock.nanos();
   }
 
-  /** The current requester reads or writes. */
-  public void noteRequest() {
-    String user = Requester.current().tenant().user();
-    if (hasSecondUser || user.equals(firstUser) || user.equals(Requester.NODE.tenant().user())) {
-      return;
-    }
-    if (firstUser == null) {
-      firstUser = user;
-    } else {
-      hasSecondUser = true;
-    }
+  @Override
+  public boolean counts(Write write) {
+    return sharing.isShared();
   }
 
-  /**
-   * Sends a write when it is its turn; empty if that takes over three quarters of its time. A later
-   * start would likely end with an unknown outcome.
-   */
-  public List<Outcome.OfWrite> send(
-      String keyspace, Command command, long deadlineNanos, Supplier<List<Outcome.OfWrite>> write) {
-    Optional<ShardDescriptor> shard =
-        isShared() ? map.locate(keyspace, command.hash()) : Optional.empty();
+  @Override
+  public List<Outcome.OfWrite> admit(Write write, Function<Write, List<Outcome.OfWrite>> next) {
+    Optional<ShardDescriptor> shard = map.locate(write.keyspace(), write.command().hash());
     return shard.isEmpty()
-        ? write.get()
-        : largeWrites
-            .send(
-                command,
-                deadlineNanos,
-                () ->
-                    Optional.of(
-                        byShard
-                            .computeIfAbsent(shard.get().id(), OfShard::new)
-                            .send(deadlineNanos, write)
-                            .orElseGet(() -> refused(command, Limit.SHARD_WRITES))))
-            .orElseGet(() -> refused(command, Limit.LARGE_WRITES));
+        ? next.apply(write)
+        : byShard
+            .computeIfAbsent(shard.get().id(), OfShard::new)
+            .send(write.waitUntilNanos(), () -> next.apply(write))
+            .orElseGet(() -> write.refused(new Outcome.Busy(Limit.SHARD_WRITES)));
   }
 
-  private static List<Outcome.OfWrite> refused(Command command, Limit limit) {
-    return Collections.nCopies(
-        command instanceof WriteGroup group ? group.writes().size() : 1, new Outcome.Busy(limit));
-  }
-
-  /** Otherwise no write waits. */
-  public boolean isShared() {
-    return hasSecondUser || wasShared;
-  }
-
-  /** For one thread. */
-  public void tick(long nowNanos) {
-    largeWrites.tick(nowNanos);
-    if (nowNanos - periodStartNanos >= SHARED_NANOS) {
-      periodStartNanos = nowNanos;
-      wasShared = hasSecondUser;
-      firstUser = null;
-      hasSecondUser = false;
-      byShard.keySet().removeIf(shard -> !wasShared || map.shard(shard).isEmpty());
-    }
+  /** Drops the limits of shards that are gone, and all limits if the node is no longer shared. */
+  void forgetUnusedLimits() {
+    byShard.keySet().removeIf(shard -> !sharing.isShared() || map.shard(shard).isEmpty());
   }
 
   private final class OfShard {
@@ -138,17 +95,17 @@ public final class ShardQueues {
       this.shard = shard;
     }
 
-    Optional<List<Outcome.OfWrite>> send(
-        long deadlineNanos, Supplier<List<Outcome.OfWrite>> write) {
+    /** Empty if the write has not got its turn in time. */
+    Optional<List<Outcome.OfWrite>> send(long untilNanos, Supplier<List<Outcome.OfWrite>> write) {
       if (limit == QueueLimit.NONE) {
         return Optional.of(timed(write));
       }
-      long untilNanos = deadlineNanos - (deadlineNanos - clock.nanos()) / 4;
+
       try (var turn = places.enqueue(Requester.current(), 1)) {
         do {
           long now = clock.nanos();
           if (turn.await(now + Math.min(STUCK_NANOS, untilNanos - now))) {
-            awaitReplica(deadlineNanos);
+            awaitReplica(untilNanos);
             return Optional.of(timed(write));
           }
           if (clock.nanos() - untilNanos >= 0 || Thread.currentThread().isInterrupted()) {
@@ -160,9 +117,9 @@ public final class ShardQueues {
     }
 
     /** A leader doesn't wait for its followers to apply, but the reads of this node do. */
-    private void awaitReplica(long deadlineNanos) {
+    private void awaitReplica(long untilNanos) {
       long now = clock.nanos();
-      long until = now + Math.min(STUCK_NANOS / 2, (deadlineNanos - now) / 4);
+      long until = now + Math.min(STUCK_NANOS / 2, untilNanos - now);
       while (backlog.applyAsLong(shard) > BACKLOG_MAX
           && clock.nanos() - until < 0
           && !Thread.currentThread().isInterrupted()) {
@@ -185,7 +142,7 @@ public final class ShardQueues {
       }
     }
 
-    /** Of writes that end at the same moment, one is enough. */
+    /** If several writes end at the same moment, measuring one of them is enough. */
     private void ended(long beganNanos, int writes) {
       if (searching.tryLock()) {
         try {

@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.http.usage;
+package dev.kvorum.kvnode.admission;
 
 import java.util.List;
 import java.util.stream.Stream;

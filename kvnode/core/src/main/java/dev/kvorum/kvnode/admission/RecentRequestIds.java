@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.shard.route;
+package dev.kvorum.kvnode.admission;
 
 import dev.kvorum.kvnode.shard.machine.RecordSizes;
 import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;

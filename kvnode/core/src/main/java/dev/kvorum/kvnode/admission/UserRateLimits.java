@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.http.usage;
+package dev.kvorum.kvnode.admission;
 
 import dev.kvorum.kvnode.access.AccessState;
 import dev.kvorum.kvnode.access.RateLimits;
@@ -13,19 +13,19 @@ import java.util.function.Supplier;
 /**
  * Has an {@link Allowance} for each user with limits. New limits begin without debt. Thread-safe.
  */
-public final class RateLimiter {
+public final class UserRateLimits {
   private final Clock clock;
   private final Supplier<Optional<ClusterState>> cluster;
   private volatile Index index = new Index(AccessState.EMPTY.revision(), Map.of());
 
   private record Index(long revision, Map<String, Allowance> byUser) {}
 
-  public RateLimiter(Clock clock, Supplier<Optional<ClusterState>> cluster) {
+  public UserRateLimits(Clock clock, Supplier<Optional<ClusterState>> cluster) {
     this.clock = clock;
     this.cluster = cluster;
   }
 
-  Optional<Allowance> of(String user) {
+  public Optional<Allowance> of(String user) {
     if (access().revision() != index.revision()) {
       update();
     }
@@ -40,7 +40,7 @@ public final class RateLimiter {
       if (known != null && known.limits().equals(user.limits())) {
         byUser.put(user.name(), known);
       } else if (!user.limits().equals(RateLimits.NONE)) {
-        byUser.put(user.name(), new Allowance(user.name(), user.limits(), clock));
+        byUser.put(user.name(), new Allowance(user.limits(), clock));
       }
     }
     index = new Index(access.revision(), byUser);

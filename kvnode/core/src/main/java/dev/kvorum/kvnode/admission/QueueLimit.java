@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.fair;
+package dev.kvorum.kvnode.admission;
 
 import java.time.Duration;
 

@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.http.usage;
+package dev.kvorum.kvnode.admission;
 
 /** Holds up to a second's worth of a rate, and may be overdrawn. Not thread-safe. */
 final class TokenBucket {

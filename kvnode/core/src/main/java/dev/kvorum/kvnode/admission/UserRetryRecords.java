@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.shard.route;
+package dev.kvorum.kvnode.admission;
 
 import dev.kvorum.kvnode.access.Principal;
 import dev.kvorum.kvnode.access.Tenant;
@@ -19,9 +19,9 @@ import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.NodePressure;
+import dev.kvorum.kvnode.shard.route.Router;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -32,8 +32,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,12 +40,12 @@ import org.jspecify.annotations.Nullable;
  * so the node that takes a write counts its record, and refuses it before it is sent. A repeat, and
  * the next write of a known writer, need no room and pass. Any thread.
  */
-public final class RecordReserve {
+final class UserRetryRecords implements WriteStage {
 
   /** A user has few records up to this part of the share, or of a shard's table. */
   private static final int FEW_PART = 64;
 
-  private static final Outcome.OfWrite FULL =
+  private static final Outcome.Refusal FULL =
       new Outcome.IdempotencyTableFull(Limit.USER_RETRY_RECORDS);
 
   private final ClusterMap map;
@@ -67,7 +65,7 @@ public final class RecordReserve {
   /** Made when it is first needed. */
   private volatile @Nullable RecentRequestIds recent;
 
-  public RecordReserve(
+  UserRetryRecords(
       ClusterMap map, Router router, NodePressure pressure, HeapBudget heap, Clock clock) {
     this.map = map;
     this.router = router;
@@ -78,78 +76,33 @@ public final class RecordReserve {
     fewBytes = Math.min(account.limitBytes(), RecordSizes.TABLE_BYTES_MAX) / FEW_PART;
   }
 
-  public Outcome.OfWrite write(
-      String keyspace, Command command, long deadlineNanos, Supplier<Outcome.OfWrite> send) {
-    if (!isCounted(command)) {
-      return send.get();
-    }
-    return sendCounted(
-            keyspace,
-            command,
-            command.operationCount(),
-            deadlineNanos,
-            allowed -> List.of(allowed.test(0) ? send.get() : FULL))
-        .getFirst();
-  }
-
-  public List<Outcome.OfWrite> writeGroup(
-      String keyspace,
-      WriteGroup group,
-      long deadlineNanos,
-      Function<WriteGroup, List<Outcome.OfWrite>> send) {
-    if (!isCounted(group)) {
-      return send.apply(group);
-    }
-    return sendCounted(
-        keyspace,
-        group,
-        group.writes().size(),
-        deadlineNanos,
-        allowed -> sendOnly(allowed, group, send));
-  }
-
-  private static List<Outcome.OfWrite> sendOnly(
-      IntPredicate allowed, WriteGroup group, Function<WriteGroup, List<Outcome.OfWrite>> send) {
-    List<Outcome.OfWrite> outcomes =
-        new ArrayList<>(Collections.nCopies(group.writes().size(), FULL));
-    int[] positions = IntStream.range(0, outcomes.size()).filter(allowed).toArray();
-    if (positions.length > 0) {
-      var some =
-          new WriteGroup(
-              IntStream.of(positions).mapToObj(group.writes()::get).toList(), group.writer());
-      Iterator<Outcome.OfWrite> answers = send.apply(some).iterator();
-      IntStream.of(positions).forEach(position -> outcomes.set(position, answers.next()));
-    }
-    return outcomes;
-  }
-
-  /** With a single user there is nobody to keep a reserve for. */
-  private boolean isCounted(Command command) {
-    return command.requestId().isPresent()
+  /**
+   * Records outlive their requests by ten minutes. So the reserve is kept whenever the cluster has
+   * other users, and not only while the node is shared: such a user may come later.
+   */
+  @Override
+  public boolean counts(Write write) {
+    return write.command().requestId().isPresent()
         && map.allows(FeatureLevel.RECORD_LOOKUPS)
         && map.state().filter(state -> state.access().users().size() > 1).isPresent()
         && !Requester.current().tenant().user().equals(Principal.ANONYMOUS.name());
   }
 
-  /**
-   * @param send gets the positions of the writes that may go
-   */
-  private List<Outcome.OfWrite> sendCounted(
-      String keyspace,
-      Command command,
-      int operations,
-      long deadlineNanos,
-      Function<IntPredicate, List<Outcome.OfWrite>> send) {
-    Optional<ShardDescriptor> shard = map.locate(keyspace, command.hash());
+  @Override
+  public List<Outcome.OfWrite> admit(Write write, Function<Write, List<Outcome.OfWrite>> next) {
+    Command command = write.command();
+    int operations =
+        command instanceof WriteGroup ? write.outcomeCount() : command.operationCount();
+    Optional<ShardDescriptor> shard = map.locate(write.keyspace(), command.hash());
     if (shard.isEmpty()) {
-      return send.apply(_ -> true);
+      return next.apply(write);
     }
     RequestId id = command.requestId().orElseThrow();
     RecentRequestIds ids = Objects.requireNonNullElseGet(recent, this::makeRecent);
     long minute = minuteOf(clock.nanos());
     RecentRequestIds.Growth growth = ids.begin(shard.get().id(), id, operations, minute);
     if (growth.operations() == 0) {
-      return send.apply(_ -> true);
+      return next.apply(write);
     }
     Tenant tenant = Requester.current().tenant();
     long bytes =
@@ -157,16 +110,16 @@ public final class RecordReserve {
             - (growth.isNew() ? 0 : RecordSizes.bytes(id, 0));
     if (!tryBegin(tenant, shard.get(), bytes)) {
       // The first try may have gone through another node.
-      BitSet recorded = router.recordedWrites(keyspace, RecordLookup.of(command), deadlineNanos);
-      int writes = command instanceof WriteGroup ? operations : 1;
-      if (!growth.isNew() || recorded.cardinality() < writes) {
-        return send.apply(recorded::get);
+      BitSet recorded =
+          router.recordedWrites(write.keyspace(), RecordLookup.of(command), write.deadlineNanos());
+      if (!growth.isNew() || recorded.cardinality() < write.outcomeCount()) {
+        return sendOnly(recorded, write, next);
       }
       begin(tenant, bytes); // a writer that stays is counted again
     }
     long keptBytes = 0;
     try {
-      List<Outcome.OfWrite> outcomes = send.apply(_ -> true);
+      List<Outcome.OfWrite> outcomes = next.apply(write);
       if (!outcomes.stream().allMatch(Outcome.Refusal.class::isInstance)) {
         ids.grow(shard.get().id(), id, growth, minute);
         keptBytes = bytes;
@@ -175,6 +128,27 @@ public final class RecordReserve {
     } finally {
       end(tenant, bytes, keptBytes);
     }
+  }
+
+  /**
+   * @param allowed the positions of the writes that need no room; the others are refused
+   */
+  private static List<Outcome.OfWrite> sendOnly(
+      BitSet allowed, Write write, Function<Write, List<Outcome.OfWrite>> next) {
+    int[] positions = IntStream.range(0, write.outcomeCount()).filter(allowed::get).toArray();
+    if (positions.length == 0) {
+      return write.refused(FULL);
+    }
+    if (!(write.command() instanceof WriteGroup group)) {
+      return next.apply(write);
+    }
+    var some =
+        new WriteGroup(
+            IntStream.of(positions).mapToObj(group.writes()::get).toList(), group.writer());
+    Iterator<Outcome.OfWrite> answers = next.apply(write.with(some)).iterator();
+    List<Outcome.OfWrite> outcomes = new ArrayList<>(write.refused(FULL));
+    IntStream.of(positions).forEach(position -> outcomes.set(position, answers.next()));
+    return outcomes;
   }
 
   private synchronized boolean tryBegin(Tenant tenant, ShardDescriptor shard, long bytes) {
@@ -204,7 +178,7 @@ public final class RecordReserve {
   }
 
   /** Stops counting the records that the shards have dropped. */
-  public synchronized void tick(long nowNanos) {
+  synchronized void tick(long nowNanos) {
     var expired = byMinute.headMap(minuteOf(nowNanos - RecordSizes.KEPT.toNanos()));
     expired.values().forEach(added -> added.forEach((tenant, bytes) -> held.add(tenant, -bytes)));
     expired.clear();

@@ -86,7 +86,7 @@ public final class AdmittingStore implements KeyValueStore {
     return passStages(
             0,
             begin(keyspace, command, deadlineNanos),
-            _ -> List.of(stores.of(keyspace).writeToOne(keyspace, command, deadlineNanos)))
+            _ -> List.of(stores.known(keyspace).writeToOne(keyspace, command, deadlineNanos)))
         .getFirst();
   }
 
@@ -97,11 +97,13 @@ public final class AdmittingStore implements KeyValueStore {
         begin(keyspace, group, deadlineNanos),
         // A stage may have taken some writes out of the group.
         write ->
-            stores.of(keyspace).writeGroup(keyspace, (WriteGroup) write.command(), deadlineNanos));
+            stores
+                .known(keyspace)
+                .writeGroup(keyspace, (WriteGroup) write.command(), deadlineNanos));
   }
 
   private Write begin(String keyspace, Command command, long deadlineNanos) {
-    noteUse();
+    var _ = storeOf(keyspace); // The stages need a map that has the keyspace.
     return new Write(
         keyspace, command, deadlineNanos, WaitBudget.current(clock).untilNanos(deadlineNanos));
   }
@@ -121,7 +123,7 @@ public final class AdmittingStore implements KeyValueStore {
   @Override
   public Outcome.OfRead read(
       String keyspace, byte[] key, Consistency consistency, long deadlineNanos) {
-    KeyValueStore store = storeToRead(keyspace);
+    KeyValueStore store = storeOf(keyspace);
     // The first try is made here, which keeps the stack short.
     return retries.repeatRead(
         store.read(keyspace, key, consistency, deadlineNanos),
@@ -132,7 +134,7 @@ public final class AdmittingStore implements KeyValueStore {
 
   @Override
   public List<Outcome.OfRead> readGroup(String keyspace, ReadGroup group, long deadlineNanos) {
-    KeyValueStore store = storeToRead(keyspace);
+    KeyValueStore store = storeOf(keyspace);
     return retries.repeatRead(
         store.readGroup(keyspace, group, deadlineNanos),
         () -> store.readGroup(keyspace, group, deadlineNanos),
@@ -142,7 +144,7 @@ public final class AdmittingStore implements KeyValueStore {
 
   @Override
   public ScanResult scan(String keyspace, ScanRequest request, long deadlineNanos) {
-    KeyValueStore store = storeToRead(keyspace);
+    KeyValueStore store = storeOf(keyspace);
     return retries.repeatRead(
         store.scan(keyspace, request, deadlineNanos),
         () -> store.scan(keyspace, request, deadlineNanos),
@@ -152,7 +154,7 @@ public final class AdmittingStore implements KeyValueStore {
 
   @Override
   public ChangesResult changes(String keyspace, ChangesRequest request, long deadlineNanos) {
-    return storeToRead(keyspace).changes(keyspace, request, deadlineNanos);
+    return storeOf(keyspace).changes(keyspace, request, deadlineNanos);
   }
 
   @Override
@@ -161,7 +163,7 @@ public final class AdmittingStore implements KeyValueStore {
     return stores.snapshot(keyspace);
   }
 
-  private KeyValueStore storeToRead(String keyspace) {
+  private KeyValueStore storeOf(String keyspace) {
     noteUse();
     return stores.of(keyspace);
   }

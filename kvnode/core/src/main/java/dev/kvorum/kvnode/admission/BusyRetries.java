@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.fair.FairPool;
 import dev.kvorum.kvnode.fair.PoolSize;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
@@ -54,9 +55,14 @@ final class BusyRetries implements WriteStage {
         : first;
   }
 
-  /** Only then is it certain that nothing was done. */
+  /** Whether nothing was done, and the same request may succeed later. */
   static boolean areAllBusy(List<? extends Outcome> outcomes) {
-    return !outcomes.isEmpty() && outcomes.stream().allMatch(Outcome.Busy.class::isInstance);
+    return !outcomes.isEmpty() && outcomes.stream().allMatch(BusyRetries::mayPass);
+  }
+
+  /** A group whose keys a split has divided can never succeed as one group. */
+  private static boolean mayPass(Outcome outcome) {
+    return outcome instanceof Outcome.Busy(Limit limit) && limit != Limit.SHARD_SPLIT;
   }
 
   /** Among anonymous clients the node can't tell a quiet client from a flood. */

@@ -46,7 +46,10 @@ public final class ProcessorThrottle {
     return loadOf(user, ofKeys, isActive());
   }
 
-  /** Otherwise no request for keys waits here, and the caller only charges its load. */
+  /**
+   * While the throttle is not active, no request for keys waits here, and the caller only charges
+   * its load.
+   */
   public boolean isActive() {
     return sharing.isShared();
   }
@@ -89,7 +92,7 @@ public final class ProcessorThrottle {
     return load;
   }
 
-  /** Those that are slowed down now. */
+  /** The users that are slowed down now. */
   public List<String> throttledUsers() {
     return ofKeys.entrySet().stream()
         .filter(user -> user.getValue().hasWaitedLately())
@@ -113,7 +116,7 @@ public final class ProcessorThrottle {
     }
   }
 
-  /** Returns those that are present. */
+  /** Returns the loads of the users that are present. */
   private static List<UserLoad> endPeriod(Map<String, UserLoad> users) {
     users.values().removeIf(load -> load.idleNanos() > PRESENT_NANOS);
     users.values().forEach(UserLoad::endPeriod);

@@ -41,15 +41,15 @@ public final class RequestMemory {
    * @param bytesMax of the values in this phase together
    * @param copies how often the heap holds each of them
    */
-  public ValueMemory stage(String name, long bytesMax, int copies) {
+  public ValueMemory phase(String name, long bytesMax, int copies) {
     var size =
         new PoolSize(account, bytesMax * copies, bytesMax / PoolSize.RESERVE_PART, overdraft);
     return new ValueMemory(pool(name, size), copies);
   }
 
   /** A phase of admin requests. */
-  public ValueMemory stage(long bytesMax, int copies) {
-    return stage("admin-bytes", bytesMax, copies);
+  public ValueMemory phase(long bytesMax, int copies) {
+    return phase("admin-bytes", bytesMax, copies);
   }
 
   public FairPool pool(String name, PoolSize size) {

@@ -36,9 +36,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the last room for records of retries for the users that have few. A shard knows no users,
- * so the node that takes a write counts its record, and refuses it before it is sent. A repeat, and
- * the next write of a known writer, need no room and pass. Any thread.
+ * When little room is left for the records of retries, keeps the rest for the users that have few.
+ * A shard knows no users, so the node that takes a write counts its record, and refuses it before
+ * it is sent. A repeat, and the next write of a known writer, need no room and pass. Any thread.
  */
 final class UserRetryRecords implements WriteStage {
 

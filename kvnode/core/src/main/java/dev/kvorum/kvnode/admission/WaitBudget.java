@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.admission;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
@@ -18,8 +19,8 @@ import java.util.function.Supplier;
 public final class WaitBudget {
 
   /**
-   * The longest wait in one entry stage, however long the timeout is. Without any wait, a client
-   * would send its body again at once, and discarding bodies takes time from other requests.
+   * The longest wait in one entry stage, however long the timeout is. A request that waits there
+   * holds its connection, and a flood should get its refusals soon.
    */
   static final Duration ENTRY_WAIT_MAX = Duration.ofSeconds(2);
 
@@ -31,6 +32,11 @@ public final class WaitBudget {
   private final Clock clock;
   private final Supplier<Duration> timeout;
   private long waitedNanos;
+
+  /** The deadline that was last asked for, and the end of its waits. */
+  private OptionalLong knownDeadlineNanos = OptionalLong.empty();
+
+  private long knownUntilNanos;
 
   /**
    * @param timeout is asked only if the request has to wait before its parameters are parsed
@@ -57,10 +63,17 @@ public final class WaitBudget {
     return timeout.toNanos() - current(Clock.SYSTEM).waitedNanos;
   }
 
-  /** The time until which a request with this deadline may wait. */
+  /**
+   * The time until which a request with this deadline may wait. The time stays the same if the
+   * request asks again, as a conditional write does for each of its tries.
+   */
   long untilNanos(long deadlineNanos) {
-    long timeoutNanos = deadlineNanos - clock.nanos() + waitedNanos;
-    return deadlineNanos - timeoutNanos / PARTS_OF_TIMEOUT;
+    if (!knownDeadlineNanos.equals(OptionalLong.of(deadlineNanos))) {
+      long timeoutNanos = deadlineNanos - clock.nanos() + waitedNanos;
+      knownDeadlineNanos = OptionalLong.of(deadlineNanos);
+      knownUntilNanos = deadlineNanos - timeoutNanos / PARTS_OF_TIMEOUT;
+    }
+    return knownUntilNanos;
   }
 
   /** The longest wait in an entry stage, for a request that has no deadline yet. */

@@ -2,8 +2,8 @@
  * Decides whether a node takes on a client's request now, lets it wait, or refuses it. A refusal
  * names its {@link dev.kvorum.kvnode.shard.machine.result.Limit}, and nothing was done.
  *
- * <p>A request passes these stages, in this order. Each has what it counts and the limits that it
- * names:
+ * <p>A request passes these stages, in this order. Each item says what the stage counts, and names
+ * its limits:
  *
  * <ol>
  *   <li>{@code ConnectionMemory} counts the heap of a port's connections: {@code connections}.
@@ -25,9 +25,10 @@
  *       wait for another try. A request that gets no further try keeps the limit of that check.
  * </ol>
  *
- * <p>The first five are the entry stages, which the package {@code http} calls for each request.
- * {@link dev.kvorum.kvnode.admission.AdmittingStore} runs the others, for each write or group of
- * writes; reads and scans pass only the last. The stages wait within one {@link
+ * <p>The first five are the entry stages, which the package {@code http} calls. A request of the
+ * admin API has no rate limit, and gets its place in flight before it meets the throttle. {@link
+ * dev.kvorum.kvnode.admission.AdmittingStore} runs the others, for each write or group of writes;
+ * reads and scans pass only the last. The stages wait within one {@link
  * dev.kvorum.kvnode.admission.WaitBudget}, and {@link dev.kvorum.kvnode.admission.Sharing} says
  * whether the node is shared. Where a stage has too little for all, the package {@code fair}
  * chooses whose request goes first.

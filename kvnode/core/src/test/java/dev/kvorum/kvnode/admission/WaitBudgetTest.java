@@ -34,6 +34,17 @@ class WaitBudgetTest {
   }
 
   @Test
+  void aSecondTryGetsNoNewBudget() {
+    var budget = new WaitBudget(clock, () -> Duration.ofSeconds(4));
+    long deadline = clock.nanos() + 4_000 * MILLI;
+    long until = budget.untilNanos(deadline);
+
+    clock.passMillis(2_000);
+
+    assertEquals(until, budget.untilNanos(deadline));
+  }
+
+  @Test
   void anEntryStageRefusesAfterTwoSecondsHoweverLongTheTimeoutIs() {
     var budget = new WaitBudget(clock, () -> Duration.ofSeconds(60));
 

@@ -17,6 +17,7 @@ import dev.kvorum.kvnode.http.kv.EventWriter;
 import dev.kvorum.kvnode.http.kv.KvPath;
 import dev.kvorum.kvnode.http.kv.WatchService;
 import dev.kvorum.kvnode.http.metrics.Metrics;
+import dev.kvorum.kvnode.http.metrics.RequestKind;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import io.helidon.webserver.http.Handler;
@@ -99,7 +100,16 @@ final class HttpRequestHandler implements Handler {
     return QueryParameters.peek(request.prologue(), "timeout")
         .flatMap(DurationText::parse)
         .filter(timeout -> timeout.compareTo(timeouts.requestMax()) <= 0)
-        .orElse(timeouts.request());
+        .orElseGet(() -> hasRequestTimeout(request) ? timeouts.request() : timeouts.requestMax());
+  }
+
+  /** Admin requests, deletions of ranges and batches that aren't atomic have longer timeouts. */
+  private static boolean hasRequestTimeout(ServerRequest request) {
+    return isBelow(KvPath.ROOT, request)
+        && (KvPath.kindOf(request.prologue()) != RequestKind.BATCH
+            || QueryParameters.peek(request.prologue(), "atomic")
+                .filter("true"::equals)
+                .isPresent());
   }
 
   /** The services of keyspaces log their own refusals, with the user. This logs all others. */

@@ -79,10 +79,10 @@ final class Listener {
       return new Resources(limits, heap, memory, Optional.of(adminKeys));
     }
 
-    /** A new stage for responses. */
+    /** A new phase for responses. */
     ValueMemory responseMemory() {
       // Helidon copies a body.
-      return memory.stage("answer-bytes", limits.requests().largeBytesMax(), 2);
+      return memory.phase("answer-bytes", limits.requests().largeBytesMax(), 2);
     }
   }
 

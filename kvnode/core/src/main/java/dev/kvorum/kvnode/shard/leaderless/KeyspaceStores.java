@@ -41,16 +41,17 @@ public record KeyspaceStores(
   }
 
   /**
+   * Writes to the store that is {@link #known}.
+   *
    * @param waitUntilNanos a transaction across shards may wait for memory until this time
    */
   public Outcome.OfWrite write(
       String keyspace, Command command, long deadlineNanos, long waitUntilNanos) {
-    KeyValueStore store = of(keyspace);
     return command instanceof Transaction transaction
             && !isLeaderless(keyspace)
             && !transaction.isInOnePartition()
         ? transactions.commit(keyspace, transaction, deadlineNanos, waitUntilNanos)
-        : store.write(keyspace, command, deadlineNanos);
+        : known(keyspace).write(keyspace, command, deadlineNanos);
   }
 
   public Snapshot snapshot(String keyspace) {

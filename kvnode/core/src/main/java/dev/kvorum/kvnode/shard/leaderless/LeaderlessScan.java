@@ -38,7 +38,8 @@ record LeaderlessScan(
     Scanner scanner,
     ScanRequest request,
     ConsistencyLevel level,
-    Supplier<Outcome.Refusal> withoutKeyspace)
+    Supplier<Outcome.Refusal> withoutKeyspace,
+    ReachedLimit reached)
     implements Request<List<ShardDescriptor>, ScanResult> {
 
   private static final byte[] NO_DIGEST = {};
@@ -173,9 +174,8 @@ record LeaderlessScan(
     /** Empty if too few replicas answer, or the memory is short. */
     Optional<RegisterPage> read(ScanMemory.Reservation memory) {
       var first = new Round<ReplicaReply>(nodes.voters(), 1);
-      context
-          .calls()
-          .ask(first, _ -> compare(part.range(), level == ConsistencyLevel.ONE, NO_DIGEST), until);
+      ReplicaRequest rows = compare(part.range(), level == ConsistencyLevel.ONE, NO_DIGEST);
+      reached.note(context.calls().ask(first, _ -> rows, until));
       Optional<Map.Entry<Long, ReplicaReply>> answer =
           first.answers().entrySet().stream().findFirst();
       if (answer.isEmpty()
@@ -204,7 +204,7 @@ record LeaderlessScan(
       List<Long> others = nodes.voters().stream().filter(node -> node != from).toList();
       var round = new Round<ReplicaReply>(others, nodes.majority() - 1);
       byte[] digest = page.digest();
-      context.calls().ask(round, _ -> compare(page.covered(), false, digest), until);
+      reached.note(context.calls().ask(round, _ -> compare(page.covered(), false, digest), until));
       if (!round.hasEnough()) {
         return Optional.empty();
       }
@@ -263,7 +263,7 @@ record LeaderlessScan(
 
   @Override
   public ScanResult timedOut() {
-    return new ScanResult.Refused(new Outcome.NoQuorum(0, 0));
+    return new ScanResult.Refused(reached.noQuorum(0, 0));
   }
 
   @Override

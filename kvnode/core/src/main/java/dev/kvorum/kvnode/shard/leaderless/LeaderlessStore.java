@@ -176,7 +176,9 @@ public final class LeaderlessStore implements KeyValueStore {
     return switch (levelOf(consistency)) {
       case ONE ->
           ofKey(keyspace, key)
-              .run(new SingleRead(context, key, withoutShard(keyspace)), deadlineNanos);
+              .run(
+                  new SingleRead(context, key, withoutShard(keyspace), new ReachedLimit()),
+                  deadlineNanos);
       case QUORUM -> readAtMajority(keyspace, ReadGroup.of(key), deadlineNanos).getFirst();
     };
   }
@@ -254,7 +256,12 @@ public final class LeaderlessStore implements KeyValueStore {
       long deadlineNanos) {
     var page =
         new LeaderlessScan(
-            context, scanner, request, levelOf(request.consistency()), withoutKeyspace);
+            context,
+            scanner,
+            request,
+            levelOf(request.consistency()),
+            withoutKeyspace,
+            new ReachedLimit());
     return RequestRetry.of(
             router.retries(), () -> Optional.of(shards.get()).filter(found -> !found.isEmpty()))
         .run(page, deadlineNanos);

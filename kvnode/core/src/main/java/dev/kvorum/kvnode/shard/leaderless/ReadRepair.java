@@ -42,8 +42,9 @@ final class ReadRepair {
   List<RegisterValue> run(ReadGroup group) {
     var round = new Round<ReplicaReply>(nodes.voters(), nodes.majority());
     ReplicaRequest request = ReplicaRequest.values(shard, group.bytesMax(), group.keys());
-    context.calls().askAll(round, _ -> request, deadlineNanos);
-    refusal = new Outcome.NoQuorum(round.answers().size(), nodes.voters().size());
+    var reached = new ReachedLimit();
+    reached.note(context.calls().askAll(round, _ -> request, deadlineNanos));
+    refusal = reached.noQuorum(round.answers().size(), nodes.voters().size());
     if (!round.hasEnough()) {
       return List.of();
     }

@@ -17,7 +17,11 @@ import java.util.function.Supplier;
  * a replica, no other one answers: so clients of this node never see a key go back to an older
  * value.
  */
-record SingleRead(CoordinatorContext context, byte[] key, Supplier<Outcome.Refusal> withoutShard)
+record SingleRead(
+    CoordinatorContext context,
+    byte[] key,
+    Supplier<Outcome.Refusal> withoutShard,
+    ReachedLimit reached)
     implements Request<ShardDescriptor, Outcome.OfRead> {
 
   @Override
@@ -37,9 +41,8 @@ record SingleRead(CoordinatorContext context, byte[] key, Supplier<Outcome.Refus
   private Optional<RegisterValue> ask(
       ShardDescriptor shard, List<Long> nodes, boolean alone, long until) {
     var round = new Round<ReplicaReply>(nodes, 1);
-    context
-        .calls()
-        .ask(round, _ -> new ReplicaRequest.GetValue(shard.id(), shard.epoch(), alone, key), until);
+    var request = new ReplicaRequest.GetValue(shard.id(), shard.epoch(), alone, key);
+    reached.note(context.calls().ask(round, _ -> request, until));
     return round.answers().values().stream().findFirst().map(ReplicaValues::of).map(List::getFirst);
   }
 
@@ -56,13 +59,13 @@ record SingleRead(CoordinatorContext context, byte[] key, Supplier<Outcome.Refus
     var stored = new Round<ReplicaReply>(here, 1);
     ReplicaRequest.Store store =
         context.copy(shard, List.of(new RegisterPage.Row(key, current.get())), until);
-    context.calls().ask(stored, _ -> store, until);
+    reached.note(context.calls().ask(stored, _ -> store, until));
     return stored.hasEnough() ? ask(shard, here, false, until) : Optional.empty();
   }
 
   @Override
   public Outcome.OfRead timedOut() {
-    return new Outcome.NoQuorum(0, 0);
+    return reached.noQuorum(0, 0);
   }
 
   @Override

@@ -163,7 +163,7 @@ public final class ForwardHandler implements RequestHandler {
     if (end instanceof WriteResult.Ended(Outcome.MemoryFull _)
         && !map.allows(FeatureLevel.BUDGETS)) {
       return new WriteResult.Ended(
-          new Outcome.Busy(Limit.MEMORY_ENGINE)); // the sender may not know that outcome
+          new Outcome.Busy(Limit.UNKNOWN)); // the sender may not know that outcome
     }
     return end instanceof WriteResult.Ended(Outcome.NoLeader _)
         ? new WriteResult.NotLeader(OptionalLong.empty())

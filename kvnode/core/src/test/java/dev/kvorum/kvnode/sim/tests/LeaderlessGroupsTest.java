@@ -7,12 +7,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.engine.Direction;
+import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.route.ReadGroup;
 import dev.kvorum.kvnode.sim.clients.SimClient;
 import dev.kvorum.kvnode.sim.world.SimNode;
@@ -124,6 +129,36 @@ class LeaderlessGroupsTest {
     write(node, delete("a"), delete("b"), delete("c"), delete("d"), delete("e"), delete("z"));
 
     assertEquals("- - - - - -", read(node, 100, "a", "b", "c", "d", "e", "z"));
+  }
+
+  @Test
+  void eachKindOfReadNamesTheLimitAtWhichTheReplicasHaveRefusedIt() {
+    cluster.nodes().forEach(each -> each.refusesReads = true);
+    Optional<Limit> limit = Optional.of(Limit.ENGINE_READS);
+
+    assertEquals(
+        List.of(new Outcome.Busy(Limit.ENGINE_READS)),
+        cluster.ask(
+            node,
+            (store, until) ->
+                store.writeGroup(CARTS, new WriteGroup(List.of(put("a", "1"))), until)));
+    for (Consistency consistency :
+        List.of(Consistency.LINEARIZABLE, new Consistency.Stale(Optional.empty()))) {
+      Outcome read =
+          cluster.ask(
+              node, (store, until) -> store.read(CARTS, SimClient.bytes("a"), consistency, until));
+      assertEquals(limit, ((Outcome.NoQuorum) read).limit());
+    }
+    ScanResult page =
+        cluster.ask(
+            node,
+            (store, until) ->
+                store.scan(
+                    CARTS,
+                    new ScanRequest(
+                        KeyRange.ALL, Direction.FORWARD, Consistency.LINEARIZABLE, 10, 1 << 20),
+                    until));
+    assertEquals(limit, ((Outcome.NoQuorum) ((ScanResult.Refused) page).why()).limit());
   }
 
   private String write(SimNode at, Command.Write... writes) {

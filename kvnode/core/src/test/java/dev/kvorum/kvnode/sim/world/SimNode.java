@@ -58,6 +58,10 @@ public final class SimNode {
   private final SimDisk disk;
   private final SimEngines engines;
   public final SimHeap heap = new SimHeap();
+
+  /** Whether the node refuses all reads, as if too many were waiting for its disk. */
+  public boolean refusesReads;
+
   public final InjectedLogDamage logDamage = new InjectedLogDamage();
   private final DurabilityChecker durabilityChecker = new DurabilityChecker();
   private long id;

@@ -106,8 +106,8 @@ final class SimPlatform implements NodePlatform {
   }
 
   /**
-   * No limit. But after a read the process may pause, before it checks that its permission still
-   * holds.
+   * No limit, unless a test sets {@link SimNode#refusesReads}. After a read the process may pause,
+   * before it checks that its permission still holds.
    */
   @Override
   public ReadLimit readLimit() {
@@ -119,6 +119,9 @@ final class SimPlatform implements NodePlatform {
 
       @Override
       public <T> Optional<T> read(Supplier<T> read, long timeoutNanos) {
+        if (node.refusesReads) {
+          return Optional.empty();
+        }
         T result = read.get();
         node.carrier().preempt();
         return Optional.of(result);

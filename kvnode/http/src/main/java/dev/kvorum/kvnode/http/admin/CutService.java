@@ -56,7 +56,7 @@ final class CutService {
     this.cluster = cluster;
     this.metrics = metrics;
     this.limits = limits;
-    pages = memory.stage(memory.account().guaranteedBytes() / PAGE_COPIES, PAGE_COPIES);
+    pages = memory.phase(memory.account().guaranteedBytes() / PAGE_COPIES, PAGE_COPIES);
   }
 
   void bind(AdminRouter router) {
@@ -169,8 +169,10 @@ final class CutService {
       case CutReply.Page(byte[] encoded) -> binary(encoded);
       case CutReply.Failed(String why) ->
           Answer.problem(
-              Problem.busy(
-                  Limit.SNAPSHOT_READ, "Shard %d can't be read: %s.".formatted(page.shard(), why)));
+              Problem.refusal(
+                  ProblemType.BUSY,
+                  Limit.SNAPSHOT_READ,
+                  "Shard %d can't be read: %s.".formatted(page.shard(), why)));
       case CutReply.HistoryGone _ ->
           Answer.problem(
               ProblemType.HISTORY_GONE,
@@ -198,7 +200,8 @@ final class CutService {
       case CutReply.Page(byte[] encoded) -> binary(encoded);
       case CutReply.Failed(String why) ->
           Answer.problem(
-              Problem.busy(
+              Problem.refusal(
+                  ProblemType.BUSY,
                   Limit.SNAPSHOT_READ,
                   "The keyspace with id %d can't be read: %s.".formatted(keyspace, why)));
       default ->

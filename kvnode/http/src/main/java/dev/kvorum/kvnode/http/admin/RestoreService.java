@@ -58,7 +58,7 @@ final class RestoreService {
     this.cluster = cluster;
 
     this.limits = limits;
-    bodies = memory.stage(memory.account().guaranteedBytes() / BODY_COPIES, BODY_COPIES);
+    bodies = memory.phase(memory.account().guaranteedBytes() / BODY_COPIES, BODY_COPIES);
   }
 
   void bind(AdminRouter router) {

@@ -6,11 +6,11 @@ import dev.kvorum.kvnode.shard.machine.result.Limit;
 /** The memory of one response, until it is closed. For the thread of its request. */
 public final class AnswerMemory implements AutoCloseable {
 
-  private final ValueMemory stage;
+  private final ValueMemory phase;
   private int reservedBytes;
 
-  public AnswerMemory(ValueMemory stage) {
-    this.stage = stage;
+  public AnswerMemory(ValueMemory phase) {
+    this.phase = phase;
   }
 
   /**
@@ -20,10 +20,10 @@ public final class AnswerMemory implements AutoCloseable {
   public HttpResponse keepOrRefuse(HttpResponse response) {
     int bytes = response.bytes();
     if (bytes > reservedBytes) {
-      if (!stage.claim(bytes)) {
+      if (!phase.claim(bytes)) {
         return Problems.busy(Limit.REQUEST_MEMORY);
       }
-      stage.release(reservedBytes);
+      phase.release(reservedBytes);
       reservedBytes = bytes;
     }
     return response;
@@ -31,6 +31,6 @@ public final class AnswerMemory implements AutoCloseable {
 
   @Override
   public void close() {
-    stage.release(reservedBytes);
+    phase.release(reservedBytes);
   }
 }

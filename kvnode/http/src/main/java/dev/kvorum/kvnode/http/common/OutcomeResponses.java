@@ -120,23 +120,11 @@ public final class OutcomeResponses {
           ProblemType.KEYSPACE_NOT_READY,
           "Nothing was done. The keyspace is being made or restored: send the request again a little later.");
   private static final HttpResponse.Whole QUOTA_EXCEEDED =
-      refusal(
-          ProblemType.QUOTA_EXCEEDED,
-          Limit.KEYSPACE_QUOTA,
-          "Nothing was written. Reads and deletions go on: raise the quota, in the KVKeyspace if there is one, or else by 'kv keyspaces set'. Or delete keys. If the keyspace has a history, that counts too: shorten it.");
+      refusal(ProblemType.QUOTA_EXCEEDED, Limit.KEYSPACE_QUOTA);
   private static final HttpResponse.Whole MEMORY_FULL =
-      refusal(
-          ProblemType.MEMORY_FULL,
-          Limit.MEMORY_ENGINE,
-          "Nothing was written. Keyspaces with the engine memory have used up their share of a"
-              + " node's heap. Reads and deletions go on: give the nodes more memory, use an engine on"
-              + " disk, or delete keys. A dropped keyspace counts until 'kv keyspaces drop ID --keep 0h'.");
+      refusal(ProblemType.MEMORY_FULL, Limit.MEMORY_ENGINE);
   private static final HttpResponse.Whole DISK_FULL =
-      refusal(
-          ProblemType.DISK_FULL,
-          Limit.DISK_SPACE,
-          "Nothing was written. Reads and deletions go on: give the nodes larger volumes, or delete"
-              + " keys.");
+      refusal(ProblemType.DISK_FULL, Limit.DISK_SPACE);
 
   private static final HttpResponse.Whole NOT_DONE =
       problem(ProblemType.NOT_DONE, "Nothing was done, as another line of the batch failed.");
@@ -178,21 +166,11 @@ public final class OutcomeResponses {
               ProblemType.NEEDS_RAFT,
               "Keyspace %s is leaderless: it has no leader to order writes, which conditions, idempotency keys, writers, a TTL, adds, atomic batches, snapshots, watches and locks need. Leave these out, or use a keyspace with mode raft."
                   .formatted(keyspace));
-      case Outcome.NoQuorum(int answering, int replicas) ->
-          problem(
-              ProblemType.NO_QUORUM,
-              replicas == 0
-                  ? "Nothing was done: too few replicas answer."
-                  : "Nothing was done. %d of %d replicas answer and %d are needed; w=one and r=one need 1."
-                      .formatted(answering, replicas, replicas / 2 + 1));
+      case Outcome.NoQuorum noQuorum -> noQuorum(noQuorum);
       case Outcome.MemoryFull() -> MEMORY_FULL;
       case Outcome.DiskFull() -> DISK_FULL;
       case Outcome.IdempotencyTableFull(Limit limit) ->
-          refusal(
-              ProblemType.IDEMPOTENCY_TABLE_FULL,
-              limit,
-              "Nothing was done (limit %s). %s %s Leave out the idempotency key or the writer only if no earlier attempt may have been applied."
-                  .formatted(limit.label(), limit.cause(), limit.remedy()));
+          refusal(ProblemType.IDEMPOTENCY_TABLE_FULL, limit);
       case Outcome.Added added -> withTtl(number(added), added.ttlMillis());
       case Outcome.NotANumber() -> NOT_A_NUMBER;
       case Outcome.OutOfRange _ ->
@@ -220,13 +198,12 @@ public final class OutcomeResponses {
         || !whole.problem().equals(QUOTA_EXCEEDED.problem())) {
       return response;
     }
-    String detail =
-        ("Nothing was written. The keyspace's history keeps overwritten and deleted values for %s,"
-                + " and they count towards the quota. Raise the quota, or shorten the history by 'kv"
-                + " keyspaces set %s --history TIME' or in the KVKeyspace. Reads and deletions go on.")
+    String cause =
+        ("The keyspace's history keeps overwritten and deleted values for %s, and they count towards"
+                + " the quota. 'kv keyspaces set %s --history TIME' or the KVKeyspace shortens it.")
             .formatted(
                 DurationText.of(Duration.ofMillis(settings.historyMillis())), keyspace.name());
-    Problem problem = Problem.of(ProblemType.QUOTA_EXCEEDED, detail).at(Limit.KEYSPACE_QUOTA);
+    Problem problem = Problem.refusal(ProblemType.QUOTA_EXCEEDED, Limit.KEYSPACE_QUOTA, cause);
     return new HttpResponse.Whole(
         whole.status(), whole.headers(), Problems.body(problem), Optional.of(problem));
   }
@@ -328,8 +305,22 @@ public final class OutcomeResponses {
     return httpResponse.with(HeaderValues.create(STALENESS, Long.toString(millis)));
   }
 
-  private static HttpResponse.Whole refusal(ProblemType type, Limit limit, String detail) {
-    return Problems.answer(Problem.of(type, detail).at(limit));
+  private static HttpResponse.Whole refusal(ProblemType type, Limit limit) {
+    return Problems.answer(Problem.refusal(type, limit, limit.cause()));
+  }
+
+  private static HttpResponse.Whole noQuorum(Outcome.NoQuorum outcome) {
+    String cause =
+        outcome.replicas() == 0
+            ? "Too few replicas answer."
+            : "%d of %d replicas answer and %d are needed; w=one and r=one need 1."
+                .formatted(outcome.answering(), outcome.replicas(), outcome.replicas() / 2 + 1);
+    return Problems.answer(
+        outcome
+            .limit()
+            .map(
+                limit -> Problem.refusal(ProblemType.NO_QUORUM, limit, cause + " " + limit.cause()))
+            .orElseGet(() -> Problem.of(ProblemType.NO_QUORUM, "Nothing was done. " + cause)));
   }
 
   private static HttpResponse.Whole problem(ProblemType type, String detail) {

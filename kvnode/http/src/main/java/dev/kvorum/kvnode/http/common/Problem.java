@@ -20,26 +20,20 @@ public record Problem(
 
   /** The problem {@code busy}, with the limit's cause and remedy. */
   public static Problem busy(Limit limit) {
-    return busy(limit, limit.cause());
+    return refusal(ProblemType.BUSY, limit, limit.cause());
   }
 
   /**
-   * @param cause says more exactly than the limit's own text what has happened
+   * @param cause the limit's own text, or one that says more exactly what has happened
    */
-  public static Problem busy(Limit limit, String cause) {
-    return of(
-            ProblemType.BUSY,
-            "Nothing was done (limit %s). %s %s".formatted(limit.label(), cause, limit.remedy()))
-        .at(limit);
+  public static Problem refusal(ProblemType type, Limit limit, String cause) {
+    String detail =
+        "Nothing was done (limit %s). %s %s".formatted(limit.label(), cause, limit.remedy());
+    return new Problem(type, detail, Map.of(), Optional.of(limit));
   }
 
   public static Problem of(ProblemType type, String detail) {
     return new Problem(type, detail, Map.of());
-  }
-
-  /** The same problem, as a refusal at this limit. */
-  public Problem at(Limit reached) {
-    return new Problem(type, detail, more, Optional.of(reached));
   }
 
   /** The member {@code limit}, which a refusal by a node of an older version lacks. */

@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.fair.Places;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.http.common.AnswerMemory;
 import dev.kvorum.kvnode.http.common.Problem;
+import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.watch.ChangeStream;
 import io.helidon.common.concurrency.limits.Limit;
@@ -168,9 +169,10 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
             .take()
             .orElseThrow(
                 () ->
-                    Problem.busy(
+                    Problem.refusal(
+                            ProblemType.BUSY,
                             places.limit(),
-                            "The node answers " + places.max() + " such requests at a time.")
+                            places.limit().cause() + " The limit is " + places.max() + " requests.")
                         .asException());
   }
 

@@ -39,7 +39,7 @@ final class AtomicAnswers {
   AtomicAnswers(KeyValueStore store, HttpLimits limits, RequestMemory requests) {
     this.store = store;
     int bytesMax = limits.requests().largeBytesMax();
-    memory = requests.stage("answer-bytes", bytesMax, 1);
+    memory = requests.phase("answer-bytes", bytesMax, 1);
     unmeasured = new Semaphore(bytesMax / Transaction.VALUE_BYTES_MAX);
   }
 

@@ -62,7 +62,7 @@ final class AtomicBatches {
     this.limits = limits;
     this.slowRequests = slowRequests;
     // The body, its lines, the command and the message.
-    bodies = memory.stage("body-bytes", limits.requests().largeBytesMax(), 4);
+    bodies = memory.phase("body-bytes", limits.requests().largeBytesMax(), 4);
     answers = new AtomicAnswers(store, limits, memory);
   }
 

@@ -47,7 +47,7 @@ final class BatchCapacity {
         memory.pool("batch-lines", PoolSize.ofPlaces(linesMax, linesMax / PoolSize.RESERVE_PART));
     earlyBytes =
         memory.pool("answer-bytes", PoolSize.ofBytes(account, largeBytesMax, new Semaphore(0)));
-    dueValues = memory.stage("answer-bytes", largeBytesMax, 1);
+    dueValues = memory.phase("answer-bytes", largeBytesMax, 1);
     valueBytesMax = limits.valueBytesMax();
   }
 

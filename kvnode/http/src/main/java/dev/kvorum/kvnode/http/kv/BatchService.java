@@ -78,9 +78,9 @@ final class BatchService {
     this.limits = limits;
     capacity = new BatchCapacity(limits, memory);
     int largeBytesMax = limits.requests().largeBytesMax();
-    bodies = memory.stage("body-bytes", largeBytesMax, 1);
+    bodies = memory.phase("body-bytes", largeBytesMax, 1);
     atomicBatches = new AtomicBatches(store, limits, memory, slowRequests);
-    lines = memory.stage("batch-bytes", 2L * largeBytesMax, 1);
+    lines = memory.phase("batch-bytes", 2L * largeBytesMax, 1);
   }
 
   HttpResponse answer(String keyspace, ServerRequest request, Caller caller) {

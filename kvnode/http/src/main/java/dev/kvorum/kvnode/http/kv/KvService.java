@@ -98,7 +98,7 @@ public final class KvService implements Gate.Guarded {
     writes = new ConditionalWrites(store::write);
     this.limits = limits;
     // The value, the command and the message.
-    bodies = memory.stage("body-bytes", limits.requests().largeBytesMax(), 3);
+    bodies = memory.phase("body-bytes", limits.requests().largeBytesMax(), 3);
     scans = new ScanService(store, limits, memory);
     ranges = new RangeDeletionService(store, limits, memory);
     batches = new BatchService(store, cluster, limits, memory, slowRequests, metrics);

@@ -60,7 +60,7 @@ final class RangeDeletionService {
 
   RangeDeletionService(KeyValueStore store, HttpLimits limits, RequestMemory memory) {
     this.limits = limits;
-    deletions = memory.stage("deletion-bytes", limits.requests().largeBytesMax(), 1);
+    deletions = memory.phase("deletion-bytes", limits.requests().largeBytesMax(), 1);
     this.store = store;
   }
 

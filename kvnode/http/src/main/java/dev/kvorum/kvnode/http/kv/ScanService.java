@@ -72,7 +72,7 @@ final class ScanService {
     this.store = store;
     this.limits = limits;
 
-    pages = memory.stage("answer-bytes", limits.requests().largeBytesMax(), 1);
+    pages = memory.phase("answer-bytes", limits.requests().largeBytesMax(), 1);
   }
 
   HttpResponse answer(String keyspace, ServerRequest request, Caller caller) {

@@ -196,14 +196,14 @@ public final class RequestUsage {
   }
 
   private HttpResponse rateLimited(Allowance.Exceeded exceeded) {
-    String detail =
-        "Nothing was done. The %s of user %s are limited to %d a second on each node: send this request again in %d s. If a KVUser manages the user, its spec.limits changes the limit; otherwise 'kv users limit' does."
+    String cause =
+        "The %s of user %s are limited to %d a second on each node: send this request again in %d s."
             .formatted(
                 exceeded.limit() == Limit.USER_BYTE_RATE ? "bytes" : "requests",
                 limitedUser,
                 exceeded.perSecond(),
                 exceeded.secondsToWait());
-    return Problems.answer(Problem.of(ProblemType.RATE_LIMITED, detail).at(exceeded.limit()))
+    return Problems.answer(Problem.refusal(ProblemType.RATE_LIMITED, exceeded.limit(), cause))
         .with(HeaderValues.create(HeaderNames.RETRY_AFTER, exceeded.secondsToWait()));
   }
 

@@ -16,11 +16,11 @@ public enum Limit {
   USER_REQUEST_RATE(
       2,
       "The user has sent more requests a second than its limit allows.",
-      "Wait as long as Retry-After says, or raise the limit by 'kv users limit' or in the KVUser."),
+      "Wait as long as Retry-After says. If a KVUser manages the user, its spec.limits changes the limit; otherwise 'kv users limit' does."),
   USER_BYTE_RATE(
       3,
       "The user has moved more bytes a second than its limit allows.",
-      "Wait as long as Retry-After says, or raise the limit by 'kv users limit' or in the KVUser."),
+      "Wait as long as Retry-After says. If a KVUser manages the user, its spec.limits changes the limit; otherwise 'kv users limit' does."),
   PROCESSOR_TIME(
       4,
       "The node is overloaded, and this user has more load than others.",
@@ -58,7 +58,7 @@ public enum Limit {
   USER_RETRY_RECORDS(
       13,
       "Room for idempotency keys and writers is short, and the rest is kept for users that have few.",
-      "Use a writer in place of many idempotency keys, or wait ten minutes until this user's records are forgotten."),
+      "Send the request later: records are forgotten after ten minutes. One writer needs less room than many idempotency keys. Leave out an idempotency key or writer only if no earlier attempt may have been applied."),
   SCAN_MEMORY(
       14,
       "The node's memory for the pages of scans is used up.",
@@ -77,8 +77,8 @@ public enum Limit {
       "Take fewer snapshots, give the request a longer timeout, or scan without a snapshot."),
   SNAPSHOT_READ(
       18,
-      "A node could not read its part of the snapshot or backup in time.",
-      "Send the request again. If this lasts, 'kv status' shows which node is slow or silent."),
+      "A node could not read its part of the snapshot or backup, for lack of time or memory, or because of its disk.",
+      "Send the request again. If this lasts, look in 'kv status' for a silent or sick node, or give the nodes more memory."),
   ENGINE_READS(
       19,
       "Too many reads are waiting for a node's disk.",
@@ -114,19 +114,19 @@ public enum Limit {
   RETRY_RECORDS(
       27,
       "The shard, or the memory of one of its nodes, has no room for more idempotency keys, writers or locks.",
-      "Send the request later. More memory for the nodes makes room, and for idempotency keys so do more shards."),
+      "Send the request later. More memory for the nodes makes room, and for idempotency keys so do more shards. Leave out an idempotency key or writer only if no earlier attempt may have been applied."),
   KEYSPACE_QUOTA(
       28,
       "The keyspace is above its quota.",
-      "Raise the quota by 'kv keyspaces set' or in the KVKeyspace, delete keys, or shorten the history."),
+      "Reads and deletions go on. Raise the quota, in the KVKeyspace if there is one, or else by 'kv keyspaces set'. Or delete keys, and shorten the history if the keyspace has one."),
   MEMORY_ENGINE(
       29,
       "Keyspaces with the engine memory have used up their share of a node's heap.",
-      "Give the nodes more memory, use an engine on disk, or delete keys."),
+      "Reads and deletions go on. Give the nodes more memory, use an engine on disk, or delete keys. A dropped keyspace counts until 'kv keyspaces drop ID --keep 0h'."),
   DISK_SPACE(
       30,
       "A node of the shard has too little free disk space.",
-      "Give the nodes larger volumes, or delete keys."),
+      "Reads go on. Give the nodes larger volumes, or delete keys."),
   KEY_CONTENTION(
       31,
       "Other clients kept changing the key until the timeout.",

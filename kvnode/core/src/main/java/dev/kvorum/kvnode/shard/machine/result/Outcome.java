@@ -203,8 +203,13 @@ public sealed interface Outcome {
    *
    * @param answering how many answered last
    * @param replicas that the shard has
+   * @param limit at which a replica has refused to answer
    */
-  record NoQuorum(int answering, int replicas) implements Refusal {}
+  record NoQuorum(int answering, int replicas, Optional<Limit> limit) implements Refusal {
+    public NoQuorum(int answering, int replicas) {
+      this(answering, replicas, Optional.empty());
+    }
+  }
 
   /** The keyspace is being made. */
   record KeyspaceNotReady() implements Refusal {}

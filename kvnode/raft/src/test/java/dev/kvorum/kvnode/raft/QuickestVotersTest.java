@@ -32,6 +32,7 @@ class QuickestVotersTest {
 
   @Test
   void aSilentVoterDelaysAReadByFiveMillisecondsAndIsReplaced() {
+    leader.pass(10); // the next heartbeat is then far away
     readAnsweredBy(3);
     assertEquals(List.of(3L), read(2));
     long asked = leader.millis();

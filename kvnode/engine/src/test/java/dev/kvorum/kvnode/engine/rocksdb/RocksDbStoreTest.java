@@ -226,7 +226,7 @@ class RocksDbStoreTest {
   void reportsMemtableAndDiskSizes() {
     try (RocksDbStore store = RocksDbUnderTest.open(directory)) {
       Engine engine = store.open(1);
-      engine.apply(new Batch(1).put(KEY, new byte[100_000]));
+      engine.apply(Batch.cold(1).put(KEY, new byte[100_000]));
       assertTrue(store.stats().memtableBytes() >= 100_000);
       engine.flush();
       assertTrue(store.stats().diskBytes() > 0);

@@ -252,9 +252,10 @@ final class Leader implements Role {
       transferToFasterDisk();
     }
     replication.checkTimeouts();
-    if (replicaState.now() >= nextHeartbeat || quickestVoters.areLate()) {
+    if (replicaState.now() >= nextHeartbeat) {
       beginHeartbeatRound();
     }
+    quickestVoters.takeSubstitutes().forEach(this::sendHeartbeat);
     return this;
   }
 

@@ -5,20 +5,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Chooses the peers that a leader asks in a read round. While reads follow each other closely, the
- * leader asks only the voters that were the first to confirm the previous round. With three members
- * that halves the messages of a read.
+ * Chooses the peers that a leader asks in a read round. While reads come more often than
+ * heartbeats, the leader asks only the voters that were the first to confirm the previous round.
+ * With three members that halves the messages of a read.
  *
  * <p>The choice can't break a safety rule, as a round counts only when a majority has acknowledged
  * it. Heartbeats still go to all peers, so a quicker voter soon replaces a slower one.
  */
 final class QuickestVoters {
 
-  /** Rounds that are further apart cost little, and go to all peers. */
-  static final long CLOSE_NANOS = 10_000_000;
-
-  /** The leader asks all peers if nearby voters have not confirmed a round in this time. */
-  static final long PATIENCE_NANOS = 5_000_000;
+  /** The leader asks the other peers if nearby voters have not confirmed a round in this time. */
+  private static final long PATIENCE_NANOS = 5_000_000;
 
   private final ReplicaState replicaState;
   private final LeadershipRounds rounds;
@@ -31,6 +28,9 @@ final class QuickestVoters {
   /** The latest round that went only to the chosen voters. */
   private long partialRound;
 
+  /** The peers that have not got that round. */
+  private final List<Long> leftOut = new ArrayList<>();
+
   QuickestVoters(
       ReplicaState replicaState, LeadershipRounds rounds, Map<Long, FollowerProgress> peers) {
     this.replicaState = replicaState;
@@ -40,12 +40,15 @@ final class QuickestVoters {
 
   /** Returns the peers that get the read round which has just begun. */
   Iterable<Long> choose() {
-    boolean isClose = replicaState.now() - askedAt < CLOSE_NANOS;
+    boolean isClose = replicaState.now() - askedAt < replicaState.options.heartbeatNanos();
     askedAt = replicaState.now();
     if (!isClose || voters.isEmpty() || !peers.keySet().containsAll(voters)) {
       return peers.keySet();
     }
     partialRound = rounds.latest();
+    leftOut.clear();
+    leftOut.addAll(peers.keySet());
+    leftOut.removeAll(voters);
     return voters;
   }
 
@@ -61,12 +64,18 @@ final class QuickestVoters {
   }
 
   /**
-   * Whether the chosen voters are late. The leader then begins a round for all peers, whose
-   * confirmation counts for the earlier rounds too.
+   * Returns the peers that now get the latest round too, because the chosen voters are late. Its
+   * confirmation also counts for the earlier rounds.
    */
-  boolean areLate() {
+  List<Long> takeSubstitutes() {
     long patience = MemberRoundTrips.timeout(PATIENCE_NANOS, replicaState.roundTrips.toMajority());
-    return partialRound == rounds.latest()
-        && rounds.isUnconfirmedSince(replicaState.now() - patience);
+    if (leftOut.isEmpty()
+        || partialRound != rounds.latest()
+        || !rounds.isUnconfirmedSince(replicaState.now() - patience)) {
+      return List.of();
+    }
+    List<Long> substitutes = leftOut.stream().filter(peers::containsKey).toList();
+    leftOut.clear();
+    return substitutes;
   }
 }

@@ -26,7 +26,7 @@ class QuickestVotersTest {
   @Test
   void aReadAfterAPauseAsksAllPeers() {
     readAnsweredBy(3);
-    leader.pass(10);
+    leader.pass(50);
     assertEquals(List.of(2L, 3L), read(2));
   }
 
@@ -37,9 +37,9 @@ class QuickestVotersTest {
     assertEquals(List.of(3L), read(2));
     long asked = leader.millis();
     assertEquals(List.of(), askedAt(asked + 4));
-    assertEquals(List.of(2L, 3L), askedAt(asked + 5));
+    assertEquals(List.of(2L), askedAt(asked + 5));
     long round = leader.lastSent(Heartbeat.class).round();
-    assertEquals(List.of(), askedAt(asked + 6), "all peers are asked only once");
+    assertEquals(List.of(), askedAt(asked + 6), "each peer is asked only once");
     leader.receive(new HeartbeatReply(leader.from(2), 1, round));
     assertEquals(2, leader.reads.size());
     assertEquals(List.of(2L), read(3));

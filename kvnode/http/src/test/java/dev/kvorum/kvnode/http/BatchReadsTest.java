@@ -63,6 +63,22 @@ class BatchReadsTest {
     }
   }
 
+  /** Only one group at a time has memory here, so each batch leaves places unused. */
+  @Test
+  void placesThatNoLineTookAreGivenBack() throws IOException {
+    var little = new HttpLimits.Concurrency(100, 16, 100_000);
+    var limits = new HttpLimits(1 << 10, 1 << 20, 10_000, little, HttpLimits.Timeouts.DEFAULT);
+    try (var small = new TestServers(limits)) {
+      for (int round = 0; round < 10; round++) {
+        small.client("POST /kv/default", String.join("\n", get("a"), get("bb"), get("c")));
+      }
+      small.store.readGroups.clear();
+      small.client("POST /kv/default", String.join("\n", get("a"), get("c")));
+      assertEquals(
+          List.of(2), small.store.readGroups.stream().map(group -> group.keys().size()).toList());
+    }
+  }
+
   @Test
   void largeValuesAreReadOneByOne() throws IOException {
     assertEquals(List.of("0 1 2 2 3 4"), groupsWithValuesOf(400_000));

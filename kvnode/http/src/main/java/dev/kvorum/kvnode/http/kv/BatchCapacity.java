@@ -61,7 +61,7 @@ final class BatchCapacity {
    * lines, and for each line only when the pool has no room for all. Closing it gives back the
    * places that no line has taken.
    */
-  final class Admission implements AutoCloseable {
+  final class LineAdmission implements AutoCloseable {
     private final Requester requester = Requester.current();
     private int sparePlaces;
     private int begun;
@@ -69,7 +69,7 @@ final class BatchCapacity {
     /**
      * @param linesExpected how many lines may begin at most
      */
-    Admission(int linesExpected) {
+    LineAdmission(int linesExpected) {
       // An empty pool grants any amount, also one above its limit.
       int places = Math.min(linesExpected, linesMax);
       sparePlaces = places > 1 && lines.tryReserve(requester, places) ? places : 0;

@@ -18,7 +18,7 @@ final class BatchGroups {
   private record Target(long shard, Class<?> kind) {}
 
   private final BatchOperations operations;
-  private final BatchCapacity.Admission admission;
+  private final BatchCapacity.LineAdmission admission;
   private final int valueBytesMax;
   private final BatchGroup.Kind reads;
   private final List<BatchGroup> all = new ArrayList<>();
@@ -29,7 +29,7 @@ final class BatchGroups {
    */
   BatchGroups(
       BatchOperations operations,
-      BatchCapacity.Admission admission,
+      BatchCapacity.LineAdmission admission,
       int valueBytesMax,
       BatchGroup.Kind reads) {
     this.operations = operations;

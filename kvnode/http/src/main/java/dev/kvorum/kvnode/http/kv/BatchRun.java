@@ -140,7 +140,7 @@ public final class BatchRun {
     }
     List<BatchGroup> groups;
     try (var admission =
-        capacity.new Admission(Math.min(UNDER_WAY_MAX - underWay, order.readyLines()))) {
+        capacity.new LineAdmission(Math.min(UNDER_WAY_MAX - underWay, order.readyLines()))) {
       groups =
           group(new BatchGroups(operations, admission, capacity.valueBytesMax(), reads), threads);
     }

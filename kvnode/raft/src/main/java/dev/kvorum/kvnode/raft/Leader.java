@@ -254,8 +254,9 @@ final class Leader implements Role {
     replication.checkTimeouts();
     if (replicaState.now() >= nextHeartbeat) {
       beginHeartbeatRound();
+    } else if (quickestVoters.areLate()) {
+      quickestVoters.takeSubstitutes().forEach(this::sendHeartbeat);
     }
-    quickestVoters.takeSubstitutes().forEach(this::sendHeartbeat);
     return this;
   }
 

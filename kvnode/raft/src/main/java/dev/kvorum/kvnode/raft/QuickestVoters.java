@@ -63,17 +63,19 @@ final class QuickestVoters {
     }
   }
 
+  /** Whether the chosen voters are late, and other peers have not got the latest round. */
+  boolean areLate() {
+    long patience = MemberRoundTrips.timeout(PATIENCE_NANOS, replicaState.roundTrips.toMajority());
+    return !leftOut.isEmpty()
+        && partialRound == rounds.latest()
+        && rounds.isUnconfirmedSince(replicaState.now() - patience);
+  }
+
   /**
-   * Returns the peers that now get the latest round too, because the chosen voters are late. Its
-   * confirmation also counts for the earlier rounds.
+   * Returns the peers that now get the latest round too. The confirmation of that round also counts
+   * for the earlier ones.
    */
   List<Long> takeSubstitutes() {
-    long patience = MemberRoundTrips.timeout(PATIENCE_NANOS, replicaState.roundTrips.toMajority());
-    if (leftOut.isEmpty()
-        || partialRound != rounds.latest()
-        || !rounds.isUnconfirmedSince(replicaState.now() - patience)) {
-      return List.of();
-    }
     List<Long> substitutes = leftOut.stream().filter(peers::containsKey).toList();
     leftOut.clear();
     return substitutes;

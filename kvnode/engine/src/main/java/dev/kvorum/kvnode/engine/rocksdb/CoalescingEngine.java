@@ -152,6 +152,13 @@ final class CoalescingEngine extends DelegatingEngine {
     return hasPending ? pendingIndex : super.appliedIndex();
   }
 
+  /** Deletions count only when RocksDB has them, and a few of them may free much space. */
+  @Override
+  public long liveBytes() {
+    writePending();
+    return super.liveBytes();
+  }
+
   @Override
   public void flush() {
     writePending();

@@ -70,6 +70,8 @@ public record Scenario(
      * slow, nodes fall behind, and errors strike several nodes at once.
      */
     INTERRUPTED(Feature.ADMINISTRATOR),
+    /** A heavy and a light user compete for nodes with a small heap. */
+    SHARED(Feature.ADMINISTRATOR),
     /** Months pass, with outages and wrong dates in place of the usual clients and faults. */
     AGED(Feature.LEADERLESS);
 
@@ -181,6 +183,16 @@ public record Scenario(
   /** Whether the administrator asks for little else than other numbers of shards. */
   public boolean isMostlyResharded() {
     return streams.kind() == Kind.INTERRUPTED;
+  }
+
+  /** Whether a heavy and a light user share the cluster. */
+  public boolean isShared() {
+    return streams.kind() == Kind.SHARED;
+  }
+
+  /** Whether the keyspace of these two users is leaderless. */
+  public boolean sharesLeaderlessKeyspace() {
+    return isShared() && random("shared keyspace").nextInt(4) == 0;
   }
 
   /** Whether the run skips days and months. */

@@ -72,6 +72,9 @@ final class ScenarioGenerator {
     if (kind == Kind.AGED) {
       features.retainAll(FEATURES_OF_AGED_SEEDS);
     }
+    if (kind == Kind.SHARED) {
+      features.remove(Feature.LARGE_DATA); // a copy of one large value would take a minute
+    }
     if (kind == Kind.RECORDED && streams.deciding(Feature.TRANSACTIONS).nextBoolean()) {
       features.add(Feature.TRANSACTIONS);
     }
@@ -106,6 +109,7 @@ final class ScenarioGenerator {
   private int clients(SplittableRandom load) {
     return switch (kind) {
       case LEADERLESS, AGED -> 0;
+      case SHARED -> 1;
       case TRANSACTED, RECORDED, RECOVERED, INTERRUPTED -> load.nextInt(3, 4);
       case STEADY, RESHAPED, DECEIVED, BACKED_UP, COUNTED, COMPARED, ZONED -> load.nextInt(3, 11);
     };
@@ -153,7 +157,8 @@ final class ScenarioGenerator {
 
   /** Mostly memory: files make a run slower. */
   private EngineKind engine() {
-    return switch (streams.of("engine").nextInt(kind == Kind.INTERRUPTED ? 4 : 32)) {
+    int choices = kind == Kind.INTERRUPTED ? 4 : kind == Kind.SHARED ? 16 : 32;
+    return switch (streams.of("engine").nextInt(choices)) {
       case 0, 1 -> EngineKind.ROCKSDB;
       case 2 -> EngineKind.LMDB;
       case 3 -> EngineKind.LEVELDB;
@@ -165,6 +170,9 @@ final class ScenarioGenerator {
   private ReplicaContext.Limits limits(WalOptions wal) {
     SplittableRandom random = streams.of("limits");
     long soft = LOG_BYTES_MIN << random.nextInt(6);
+    if (kind == Kind.SHARED) {
+      return limitsForLargeValues(wal, random);
+    }
     boolean compares = features.contains(Feature.COMPARISONS);
     return new ReplicaContext.Limits(
         64,
@@ -175,6 +183,20 @@ final class ScenarioGenerator {
         DiskSpaceLimits.of(wal).clearBytes(),
         Math.max(compares ? ENTRY_BYTES_MIN_WITH_COMPARISONS : 0, 8 * soft),
         SLICE_BYTES_MIN << streams.of("slices").nextInt(kind == Kind.INTERRUPTED ? 4 : 8));
+  }
+
+  /** The log has room for all large writes that a node admits, and only its queue is short. */
+  private static ReplicaContext.Limits limitsForLargeValues(
+      WalOptions wal, SplittableRandom random) {
+    return new ReplicaContext.Limits(
+        64,
+        16L << 10 << random.nextInt(8),
+        64 << 20,
+        random.nextInt(100, 4000),
+        32 << 10,
+        DiskSpaceLimits.of(wal).clearBytes(),
+        32 << 20,
+        SLICE_BYTES_MIN << random.nextInt(4, 8));
   }
 
   private int chunkBytesMin() {
@@ -240,7 +262,7 @@ final class ScenarioGenerator {
       case COUNTED -> Stream.of(coin ? Fault.RETURNING_LEADER : Fault.DEAF_FOLLOWER);
       case TRANSACTED, RECORDED -> coin ? Stream.of(Fault.WALL_JUMP) : Stream.empty();
       case INTERRUPTED -> Stream.of(Fault.SHARED_ERRORS, coin ? Fault.KILL : Fault.SLOW_BACKGROUND);
-      case STEADY, RESHAPED, BACKED_UP, COMPARED, ZONED, RECOVERED, AGED -> Stream.empty();
+      case STEADY, RESHAPED, BACKED_UP, COMPARED, ZONED, RECOVERED, SHARED, AGED -> Stream.empty();
     };
   }
 }

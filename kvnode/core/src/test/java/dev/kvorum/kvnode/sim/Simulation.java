@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.sim.checkers.ChangeSequences;
 import dev.kvorum.kvnode.sim.checkers.ConvergenceChecker;
+import dev.kvorum.kvnode.sim.checkers.ReservationChecker;
 import dev.kvorum.kvnode.sim.checkers.RunChecker;
 import dev.kvorum.kvnode.sim.clients.BatchClient;
 import dev.kvorum.kvnode.sim.clients.ComparisonClient;
@@ -40,6 +41,7 @@ import dev.kvorum.kvnode.sim.faults.RebuildDrill;
 import dev.kvorum.kvnode.sim.faults.RollingUpgrade;
 import dev.kvorum.kvnode.sim.faults.ZoneDrill;
 import dev.kvorum.kvnode.sim.tests.AgedRun;
+import dev.kvorum.kvnode.sim.users.TwoUsers;
 import dev.kvorum.kvnode.sim.world.SimNetwork;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.ArrayList;
@@ -75,6 +77,7 @@ public final class Simulation {
   private Optional<RestoreClient> restoreClient = Optional.empty();
   private Optional<RangeClient> rangeClient = Optional.empty();
   private Optional<LossAdministrator> lossAdministrator = Optional.empty();
+  private Optional<TwoUsers> users = Optional.empty();
   private final SimNetwork network;
   private final Nemesis nemesis;
   private final Recorder recorder;
@@ -132,6 +135,9 @@ public final class Simulation {
         writerClients.add(new WriterClient(i, context, nodes, random("writer " + i)));
       }
       rangeClient = Optional.of(new RangeClient(context, nodes, random("ranges")));
+    }
+    if (context.scenario().isShared()) {
+      users = Optional.of(new TwoUsers(context, nodes, random("users")));
     }
   }
 
@@ -240,6 +246,7 @@ public final class Simulation {
       restoreClient.ifPresent(RestoreClient::begin);
       rangeClient.ifPresent(RangeClient::begin);
       lossAdministrator.ifPresent(LossAdministrator::begin);
+      users.ifPresent(TwoUsers::begin);
       if (has(Feature.TRANSACTIONS)) {
         TransactionClient.begin(context, nodes, random("transactions"));
       }
@@ -250,6 +257,7 @@ public final class Simulation {
       new RunChecker(context, nodes).of(recorder);
       lossAdministrator.ifPresent(LossAdministrator::check);
       leaderlessClients.ifPresent(client -> client.check(nemesis.hasLostNoReplica()));
+      users.ifPresent(TwoUsers::drill);
       if (has(Feature.ZONES) && nemesis.hasLostNoNode()) {
         new ZoneDrill(context, nodes, network, random("zone drill")).run();
       }
@@ -258,6 +266,8 @@ public final class Simulation {
       } else if (has(Feature.LARGE_DATA) && nemesis.hasLostNoNode()) {
         new RebuildDrill(context, nodes, nemesis, random("rebuild drill")).run();
       }
+      watchingClients.forEach(WatchingClient::stop);
+      new ReservationChecker(context, nodes).check();
       return resultOf(context);
     } catch (SimFailure | RuntimeException e) {
       throw SimFailure.at(context.now(), e);

@@ -8,15 +8,10 @@ import dev.kvorum.chaos.checker.Verdict;
 import dev.kvorum.chaos.history.Input;
 import dev.kvorum.chaos.history.Output;
 import dev.kvorum.chaos.history.Recorder;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.HistoryKeeps;
-import dev.kvorum.kvnode.meta.Keyspace;
-import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.meta.balance.InitialPlacement;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.Feature;
@@ -121,7 +116,9 @@ public final class LeaderlessClients {
             random.nextLong(100 * MILLI),
             () -> {
               SimNode node = MetaClient.someNode(nodes, random);
-              node.after(node.shortly(), () -> create(node));
+              node.after(
+                  node.shortly(),
+                  () -> MetaClient.createKeyspace(node, NAME, KeyspaceMode.LEADERLESS, 2));
               if (!exists()) {
                 createLater();
               }
@@ -130,31 +127,6 @@ public final class LeaderlessClients {
 
   boolean exists() {
     return ConvergenceChecker.newest(nodes).flatMap(map -> map.keyspace(NAME)).isPresent();
-  }
-
-  private void create(SimNode node) {
-    node.map()
-        .filter(map -> map.level() >= FeatureLevel.LEADERLESS && map.keyspace(NAME).isEmpty())
-        .ifPresent(
-            map -> {
-              Keyspace first = map.keyspace(Keyspace.FIRST).orElseThrow();
-              new InitialPlacement(map, _ -> true)
-                  .choose(2, first.replicationFactor())
-                  .ifPresent(
-                      shards ->
-                          MetaClient.propose(
-                              node,
-                              new KeyspaceCommand.Create(
-                                  NAME,
-                                  first.engine(),
-                                  shards.stream().map(KeyspaceCommand.ShardNodes::new).toList(),
-                                  0,
-                                  0,
-                                  0,
-                                  node.clock().wallMillis(),
-                                  KeyspaceMode.LEADERLESS,
-                                  HistoryKeeps.KEYS)));
-            });
   }
 
   /** Reads all keys of a healed cluster, and checks what clients have seen. */

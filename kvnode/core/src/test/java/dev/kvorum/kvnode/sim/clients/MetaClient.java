@@ -2,11 +2,17 @@ package dev.kvorum.kvnode.sim.clients;
 
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.HistoryKeeps;
+import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.KeyspaceCommand;
+import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.balance.InitialPlacement;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.sim.SimContext;
@@ -80,6 +86,35 @@ public final class MetaClient {
             propose(node, atMillis.apply(node.clock().wallMillis()));
           }
         });
+  }
+
+  /** Proposes a keyspace with the engine and the replication factor of the first keyspace. */
+  public static void createKeyspace(SimNode node, String name, KeyspaceMode mode, int shardCount) {
+    node.map()
+        .filter(
+            map ->
+                map.level() >= Math.max(FeatureLevel.KEYSPACES, FeatureLevel.LEADERLESS)
+                    && map.keyspace(name).isEmpty())
+        .ifPresent(
+            map -> {
+              Keyspace first = map.keyspace(Keyspace.FIRST).orElseThrow();
+              new InitialPlacement(map, _ -> true)
+                  .choose(shardCount, first.replicationFactor())
+                  .ifPresent(
+                      shards ->
+                          propose(
+                              node,
+                              new KeyspaceCommand.Create(
+                                  name,
+                                  first.engine(),
+                                  shards.stream().map(KeyspaceCommand.ShardNodes::new).toList(),
+                                  0,
+                                  0,
+                                  0,
+                                  node.clock().wallMillis(),
+                                  mode,
+                                  HistoryKeeps.KEYS)));
+            });
   }
 
   /** Offers a command to a node's replica of meta, without effect if that one doesn't lead. */

@@ -17,6 +17,7 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.StopPermitCommand.EndPermit;
 import dev.kvorum.kvnode.meta.StopPermitCommand.GrantPermit;
 import dev.kvorum.kvnode.sim.SimContext;
+import dev.kvorum.kvnode.sim.users.TwoUsers;
 import dev.kvorum.kvnode.sim.world.SimClock;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.List;
@@ -67,7 +68,11 @@ public final class SimAdministrator {
           () ->
               node.map()
                   .map(map -> map.shardsOf(ClusterState.DEFAULT_KEYSPACE).size())
-                  .map(count -> wantShards(count < SHARDS_MAX ? count + 1 : SHARDS_MAX / 2))
+                  .map(
+                      count ->
+                          wantShards(
+                              ClusterState.DEFAULT_KEYSPACE,
+                              count < SHARDS_MAX ? count + 1 : SHARDS_MAX / 2))
                   .ifPresent(command -> propose(node, command)));
     }
   }
@@ -90,6 +95,9 @@ public final class SimAdministrator {
   }
 
   private String keyspace() {
+    if (context.scenario().isShared()) {
+      return TwoUsers.KEYSPACE;
+    }
     return context.scenario().isMostlyLeaderless()
         ? LeaderlessClients.NAME
         : ClusterState.DEFAULT_KEYSPACE;
@@ -115,12 +123,15 @@ public final class SimAdministrator {
   }
 
   private Optional<MetaCommand> shards() {
-    return Optional.of(wantShards(random.nextInt(1, SHARDS_MAX + 1)));
+    boolean isOfUsers =
+        context.scenario().isShared() && !context.scenario().sharesLeaderlessKeyspace();
+    String keyspace = isOfUsers ? TwoUsers.KEYSPACE : ClusterState.DEFAULT_KEYSPACE;
+    return Optional.of(wantShards(keyspace, random.nextInt(1, SHARDS_MAX + 1)));
   }
 
-  private MetaCommand wantShards(int count) {
+  private MetaCommand wantShards(String keyspace, int count) {
     return new OperationCommand.WantShards(
-        ClusterState.DEFAULT_KEYSPACE, count, "asked", OperationImpact.NONE, context.now() / MILLI);
+        keyspace, count, "asked", OperationImpact.NONE, context.now() / MILLI);
   }
 
   /**

@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.sim.clients;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
-import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
@@ -79,6 +78,7 @@ public final class WatchingClient {
   private long lastArrival;
 
   private boolean faultsAreOver;
+  private boolean isStopped;
 
   public WatchingClient(
       SimContext context,
@@ -100,7 +100,16 @@ public final class WatchingClient {
     faultsAreOver = true;
   }
 
+  /** Ends the watch for good. */
+  public void stop() {
+    isStopped = true;
+    connection++;
+  }
+
   private void connect() {
+    if (isStopped) {
+      return;
+    }
     long number = ++connection;
     List<SimNode> running = SimNode.thoseUp(nodes);
     if (running.isEmpty()) {
@@ -162,7 +171,7 @@ public final class WatchingClient {
                   node.clock(),
                   _ -> (change, out) -> out.write(change.key()),
                   limits),
-              new HeapBudget(1L << 30));
+              node.heap.budget());
         });
   }
 

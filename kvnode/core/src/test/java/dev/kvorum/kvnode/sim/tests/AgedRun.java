@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.checkers.ConvergenceChecker;
 import dev.kvorum.kvnode.sim.checkers.LifetimeChecker;
 import dev.kvorum.kvnode.sim.checkers.LifetimeChecker.Outage;
+import dev.kvorum.kvnode.sim.checkers.ReservationChecker;
 import dev.kvorum.kvnode.sim.checkers.RunChecker;
 import dev.kvorum.kvnode.sim.clients.LifetimeClient;
 import dev.kvorum.kvnode.sim.world.SimNode;
@@ -88,6 +89,7 @@ public final class AgedRun {
     check();
     cluster.untilConverged();
     new RunChecker(context, cluster.nodes()).countChanges(cluster.map());
+    new ReservationChecker(context, cluster.nodes()).check();
   }
 
   /** Some shards get their first write with a wrong date, and so begin at a wrong time. */

@@ -2,7 +2,10 @@ package dev.kvorum.kvnode.sim.world;
 
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 
+import dev.kvorum.kvnode.fair.FairPool;
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.sim.RunTotals;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;
 import java.util.SplittableRandom;
@@ -24,6 +27,10 @@ public final class SimClock implements Clock {
    */
   private static final double DRIFT_MAX = 0.045;
 
+  /** With a user's name, this counts how often that user's threads have waited in a pool. */
+  public static final String WAITS_OF = "waits in pools: ";
+
+  private final RunTotals totals;
   private final LongSupplier trueNanos;
   private final long bootedAt;
   private final long origin;
@@ -40,6 +47,7 @@ public final class SimClock implements Clock {
       SplittableRandom random,
       long wallOffsetMillis,
       BiConsumer<Long, Runnable> timer) {
+    totals = context.totals();
     trueNanos = context::now;
     this.timer = timer;
     this.wallOffsetMillis = wallOffsetMillis;
@@ -64,6 +72,9 @@ public final class SimClock implements Clock {
     Thread waiting = Thread.currentThread();
     SimFailure.check(waiting.isVirtual(), "the simulation's own thread waits for nothing", blocker);
     if (nanos > 0) {
+      if (blocker.getClass().getNestHost() == FairPool.class) {
+        totals.count(WAITS_OF + Requester.current().tenant().user());
+      }
       timer.accept(trueNanosAtMost(nanos), () -> LockSupport.unpark(waiting));
       LockSupport.park(blocker);
     }

@@ -26,6 +26,11 @@ public final class SimHeap {
     journals.add(journals.limitBytes() - chunks * JournalMemory.RESERVED_CHUNK_BYTES);
   }
 
+  /** The budget of the last start. */
+  public HeapBudget budget() {
+    return budget;
+  }
+
   public HeapAccount account(HeapShare share) {
     return budget.account(share);
   }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.AbstractOwnableSynchronizer;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -101,10 +102,13 @@ final class SimRequestThreads implements Executor {
     /**
      * Whether the thread waits for a lock that another simulation in this JVM holds, such as a
      * logger's. That takes no simulated time, and no dead node may stay in the queue for the lock.
+     * A semaphore belongs to one node, so only another event of this simulation can release it.
      */
     private boolean isHeldUp() {
       return switch (thread.getState()) {
-        case WAITING -> LockSupport.getBlocker(thread) instanceof AbstractOwnableSynchronizer;
+        case WAITING ->
+            LockSupport.getBlocker(thread) instanceof AbstractOwnableSynchronizer lock
+                && lock.getClass().getNestHost() != Semaphore.class;
         case TERMINATED -> false;
         default -> true;
       };

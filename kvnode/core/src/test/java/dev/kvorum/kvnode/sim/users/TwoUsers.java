@@ -1,0 +1,152 @@
+package dev.kvorum.kvnode.sim.users;
+
+import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
+import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
+
+import dev.kvorum.client.admin.AdminLevel;
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.KeyspaceMode;
+import dev.kvorum.kvnode.meta.UserCommand;
+import dev.kvorum.kvnode.sim.SimContext;
+import dev.kvorum.kvnode.sim.checkers.ConvergenceChecker;
+import dev.kvorum.kvnode.sim.clients.MetaClient;
+import dev.kvorum.kvnode.sim.world.SimNode;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+/**
+ * A heavy and a light user share a keyspace. While the faults last, the heavy user floods one node
+ * after another, and the light user sends a few requests to the same node.
+ */
+public final class TwoUsers {
+
+  public static final String KEYSPACE = "shared";
+  public static final String HEAVY = "heavy";
+  public static final String LIGHT = "light";
+
+  /** The {@link HeapBudget} of each node. The reserves are parts of it, so they are small too. */
+  private static final long BUDGET_BYTES = 8 << 20;
+
+  private static final int SHARDS = 2;
+  private static final long FLOOD_NANOS_MAX = 1_500 * MILLI;
+  private static final long PAUSE_NANOS_MAX = 4 * SECOND;
+
+  private final SimContext context;
+  private final List<SimNode> nodes;
+  private final SplittableRandom random;
+  private final SimUser heavy;
+  private final SimUser light;
+
+  /** The nodes must not have started yet, because they get a small heap. */
+  public TwoUsers(SimContext context, List<SimNode> nodes, SplittableRandom random) {
+    this.context = context;
+    this.nodes = nodes;
+    this.random = random;
+    nodes.forEach(node -> node.heap.resize(BUDGET_BYTES));
+    var watches = new UserWatches();
+    heavy =
+        new SimUser(
+            new SimUser.Habits(HEAVY, 256 << 10, 3 * SECOND), context, watches, random.split());
+    light = new SimUser(new SimUser.Habits(LIGHT, 20 << 10, 0), context, watches, random.split());
+  }
+
+  public void begin() {
+    setUpLater();
+  }
+
+  private void setUpLater() {
+    context
+        .events()
+        .after(
+            random.nextLong(100 * MILLI),
+            () -> {
+              if (isSetUp()) {
+                floodLater(random.nextLong(SECOND));
+              } else if (context.hasRequests()) {
+                SimNode node = MetaClient.someNode(nodes, random);
+                node.after(node.shortly(), () -> node.map().ifPresent(map -> setUp(node, map)));
+                setUpLater();
+              }
+            });
+  }
+
+  private void setUp(SimNode node, ClusterState map) {
+    if (map.level() < FeatureLevel.USERS) {
+      return;
+    }
+    long revision = map.access().revision();
+    missingUser(map)
+        .map(name -> new UserCommand.PutUser(revision, name, List.of(), AdminLevel.NONE))
+        .ifPresent(command -> MetaClient.propose(node, command));
+    MetaClient.createKeyspace(node, KEYSPACE, mode(), SHARDS);
+  }
+
+  private static Optional<String> missingUser(ClusterState map) {
+    return Stream.of(HEAVY, LIGHT).filter(name -> map.access().user(name).isEmpty()).findFirst();
+  }
+
+  private boolean isSetUp() {
+    return ConvergenceChecker.newest(nodes)
+        .filter(map -> missingUser(map).isEmpty() && map.keyspace(KEYSPACE).isPresent())
+        .isPresent();
+  }
+
+  private KeyspaceMode mode() {
+    return context.scenario().sharesLeaderlessKeyspace()
+        ? KeyspaceMode.LEADERLESS
+        : KeyspaceMode.RAFT;
+  }
+
+  private void floodLater(long nanos) {
+    context
+        .events()
+        .after(
+            nanos,
+            () -> {
+              if (context.hasFaults()) {
+                floodBriefly(nodes.get(random.nextInt(nodes.size())));
+              }
+            });
+  }
+
+  private void floodBriefly(SimNode node) {
+    Load load = someLoad();
+    Flood flood = flood(node, load);
+    flood.begin(nodes, lightClient(node, load)::afterWave);
+    context
+        .events()
+        .after(
+            random.nextLong(FLOOD_NANOS_MAX),
+            () -> {
+              flood.end();
+              floodLater(random.nextLong(PAUSE_NANOS_MAX));
+            });
+  }
+
+  /** Judges floods in the healed cluster, unless the faults have kept the keyspace from serving. */
+  public void drill() {
+    if (isSetUp() && !ConvergenceChecker.newestMap(nodes).shardsOf(KEYSPACE).isEmpty()) {
+      new FloodDrill(context, nodes, this, random.split()).run();
+    }
+  }
+
+  Load someLoad() {
+    List<Load> loads =
+        Stream.of(Load.values())
+            .filter(load -> mode() == KeyspaceMode.RAFT || !load.needsRaft())
+            .toList();
+    return loads.get(random.nextInt(loads.size()));
+  }
+
+  Flood flood(SimNode node, Load load) {
+    return new Flood(context, node, heavy, load);
+  }
+
+  LightClient lightClient(SimNode node, Load load) {
+    return new LightClient(context, node, light, load, random.split());
+  }
+}

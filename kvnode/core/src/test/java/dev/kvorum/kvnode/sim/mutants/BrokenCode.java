@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.sim.mutants;
 
+import dev.kvorum.kvnode.access.Tenant;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.log.DiskFile;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -40,6 +41,11 @@ public final class BrokenCode {
   /** Writes the term of a hard state to the disk, but not its vote. */
   public static Optional<HardState> withoutVote(Effects.Persist persist) {
     return persist.hardState().map(state -> new HardState(state.term(), HardState.NOBODY));
+  }
+
+  /** Stands for the tenant of every request. */
+  public static Tenant oneTenant() {
+    return new Tenant("everybody", "");
   }
 
   /** Takes the rows of any one replica. */

@@ -547,6 +547,15 @@ public enum Mutant {
   /** Meta takes a snapshot only when its log has reached the limit of bytes. */
   REPLAYS_THE_WHOLE_LOG(Scenario.Kind.AGED, GrowthMutations.replaysTheWholeLog()),
 
+  /** Pools serve requests in the order of their arrival, and have no reserve. */
+  SERVES_IN_ORDER_OF_ARRIVAL(Scenario.Kind.SHARED, SharingMutations.orderOfArrival()),
+
+  /** One user may take all room for the records of retries. */
+  RESERVES_NO_RECORDS(Scenario.Kind.SHARED, SharingMutations.noReserveOfRecords()),
+
+  /** A request that has timed out stays in line, and nobody releases what it gets later. */
+  STAYS_IN_LINE(Scenario.Kind.SHARED, SharingMutations.staysInLine()),
+
   /** Disks report a force as done, but do nothing. */
   DISKS_LIE(SimFaults.Honesty.LYING),
 

@@ -19,7 +19,7 @@ final class Flood {
   static final long WAVE_NANOS = 250 * MILLI;
 
   /** What a scarce share has free at least. */
-  private static final int ROOM_BYTES = 96 << 10;
+  private static final int ROOM_BYTES = 128 << 10;
 
   private final SimContext context;
   private final SimNode node;

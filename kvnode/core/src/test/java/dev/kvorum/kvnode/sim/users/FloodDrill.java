@@ -3,15 +3,12 @@ package dev.kvorum.kvnode.sim.users;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
-import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;
-import dev.kvorum.kvnode.sim.checkers.ConvergenceChecker;
 import dev.kvorum.kvnode.sim.checkers.ProgressChecker;
 import dev.kvorum.kvnode.sim.world.SimClock;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -19,22 +16,11 @@ import java.util.function.BooleanSupplier;
  * two clients: one sends what the heavy user sends, and the other sends any kind of request. A
  * flood lasts until both clients have enough answers for the {@link ProgressChecker}.
  */
-record FloodDrill(
-    SimContext context, List<SimNode> nodes, TwoUsers users, SplittableRandom random) {
+record FloodDrill(SimContext context, List<SimNode> nodes, TwoUsers users) {
 
-  private static final int FLOODS = 2;
   private static final long TIMEOUT_NANOS = 60 * SECOND;
 
-  void run() {
-    for (int i = 0; i < FLOODS; i++) {
-      ClusterState map = ConvergenceChecker.newestMap(nodes);
-      List<SimNode> members =
-          SimNode.thoseUp(nodes).stream().filter(node -> map.node(node.id()).isPresent()).toList();
-      judge(members.get(random.nextInt(members.size())), users.someLoad());
-    }
-  }
-
-  private void judge(SimNode node, Load load) {
+  void judge(SimNode node, Load load) {
     long waitsBefore = heavyWaits();
     List<LightClient> clients =
         List.of(users.lightClient(node, load), users.lightClient(node, users.someLoad()));

@@ -9,20 +9,20 @@ enum Load {
   PUTS(120, 100),
   /** Groups of puts fill the queue of a shard, as the lines of batches do. */
   GROUPS(80, 100),
-  /** Gets wait for a shard whose log is slow. */
-  GETS(100, 20),
+  /** Gets hold nothing that a simulated node limits, so only the light user sends them. */
+  GETS(0, 0),
   /** Large puts exceed the bytes that a node may have under way. */
   LARGE_PUTS(24, 20),
-  /** Puts with an idempotency key use up the room for the records of retries. */
-  RECORDED_PUTS(60, 0, HeapShare.IDEMPOTENCY),
+  /** Writes with an idempotency key use up the room for the records of retries. */
+  RECORDED_WRITES(50, 0, HeapShare.IDEMPOTENCY),
   /** Transactions across shards use up the memory of their coordinator. */
-  TRANSACTIONS(50, 20, HeapShare.REQUESTS),
+  TRANSACTIONS(60, 20, HeapShare.REQUESTS),
   /** Scans of wide rows use up the memory for pages. */
   SCANS(40, 0, HeapShare.REQUESTS),
   /** Snapshots stay open, and use up the places of their keyspace. */
   SNAPSHOTS(12, 0),
   /** Watches stay open, and use up their memory. */
-  WATCHES(40, 0, HeapShare.WATCHES);
+  WATCHES(50, 0, HeapShare.WATCHES);
 
   /** How many requests the heavy user has under way. */
   final int requests;
@@ -47,7 +47,7 @@ enum Load {
 
   boolean needsRaft() {
     return switch (this) {
-      case RECORDED_PUTS, TRANSACTIONS, SNAPSHOTS, WATCHES -> true;
+      case RECORDED_WRITES, TRANSACTIONS, SNAPSHOTS, WATCHES -> true;
       case PUTS, GROUPS, GETS, LARGE_PUTS, SCANS -> false;
     };
   }

@@ -24,7 +24,9 @@ import dev.kvorum.kvnode.shard.route.Snapshot;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import dev.kvorum.kvnode.watch.ChangeStream;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -47,9 +49,10 @@ final class SimUser {
 
   /**
    * @param largeBytes of the value of a large put
+   * @param recordedChecks how many checks accompany a put with an idempotency key
    * @param holdNanos how long a snapshot or a watch stays open
    */
-  record Habits(String name, int largeBytes, long holdNanos) {}
+  record Habits(String name, int largeBytes, int recordedChecks, long holdNanos) {}
 
   private final Habits habits;
   private final SimContext context;
@@ -110,7 +113,7 @@ final class SimUser {
         Command.Put put = put(bytes(habits.name() + "-large"), habits.largeBytes());
         yield failure(store.write(KEYSPACE, put, deadline));
       }
-      case RECORDED_PUTS -> failure(store.write(KEYSPACE, recordedPut(), deadline));
+      case RECORDED_WRITES -> failure(store.write(KEYSPACE, recordedWrite(), deadline));
       case TRANSACTIONS -> failure(store.write(KEYSPACE, transaction(), deadline));
       case SCANS -> failure(store.scan(KEYSPACE, wideRows(), deadline));
       case SNAPSHOTS -> readSnapshot(node, store, deadline);
@@ -134,9 +137,18 @@ final class SimUser {
         .findFirst();
   }
 
-  private Command.Put recordedPut() {
+  /** The record of a transaction grows with its operations. */
+  private Command recordedWrite() {
     var id = new IdempotencyKey(bytes(habits.name() + random.nextLong()));
-    return new Command.Put(key(), new byte[SMALL_BYTES], Condition.ALWAYS, Optional.of(id));
+    Command.Put put = put(key(), SMALL_BYTES);
+    if (habits.recordedChecks() == 0) {
+      return put.with(Optional.of(id));
+    }
+    var check = new Transaction.Check(put.key(), Condition.ALWAYS);
+    List<Transaction.Op> operations =
+        new ArrayList<>(Collections.nCopies(habits.recordedChecks(), check));
+    operations.add(put);
+    return new Transaction(operations, Optional.of(id));
   }
 
   /** The gets make the transaction need more memory, and few transactions meet at a lock. */

@@ -29,9 +29,10 @@ public final class TwoUsers {
   public static final String LIGHT = "light";
 
   /** The {@link HeapBudget} of each node. The reserves are parts of it, so they are small too. */
-  private static final long BUDGET_BYTES = 8 << 20;
+  private static final long BUDGET_BYTES = 16 << 20;
 
   private static final int SHARDS = 2;
+  private static final int JUDGED_FLOODS = 2;
   private static final long FLOOD_NANOS_MAX = 1_500 * MILLI;
   private static final long PAUSE_NANOS_MAX = 4 * SECOND;
 
@@ -50,8 +51,9 @@ public final class TwoUsers {
     var watches = new UserWatches();
     heavy =
         new SimUser(
-            new SimUser.Habits(HEAVY, 256 << 10, 3 * SECOND), context, watches, random.split());
-    light = new SimUser(new SimUser.Habits(LIGHT, 20 << 10, 0), context, watches, random.split());
+            new SimUser.Habits(HEAVY, 256 << 10, 32, 3 * SECOND), context, watches, random.split());
+    light =
+        new SimUser(new SimUser.Habits(LIGHT, 20 << 10, 0, 0), context, watches, random.split());
   }
 
   public void begin() {
@@ -108,13 +110,14 @@ public final class TwoUsers {
             nanos,
             () -> {
               if (context.hasFaults()) {
-                floodBriefly(nodes.get(random.nextInt(nodes.size())));
+                someServingNode()
+                    .ifPresentOrElse(this::floodBriefly, () -> floodLater(100 * MILLI));
               }
             });
   }
 
   private void floodBriefly(SimNode node) {
-    Load load = someLoad();
+    Load load = someFlood();
     Flood flood = flood(node, load);
     flood.begin(nodes, lightClient(node, load)::afterWave);
     context
@@ -129,9 +132,32 @@ public final class TwoUsers {
 
   /** Judges floods in the healed cluster, unless the faults have kept the keyspace from serving. */
   public void drill() {
-    if (isSetUp() && !ConvergenceChecker.newestMap(nodes).shardsOf(KEYSPACE).isEmpty()) {
-      new FloodDrill(context, nodes, this, random.split()).run();
+    if (isSetUp()) {
+      var drill = new FloodDrill(context, nodes, this);
+      for (int i = 0; i < JUDGED_FLOODS; i++) {
+        someServingNode().ifPresent(node -> drill.judge(node, someFlood()));
+      }
     }
+  }
+
+  private Optional<SimNode> someServingNode() {
+    List<SimNode> serving = SimNode.thoseUp(nodes).stream().filter(TwoUsers::serves).toList();
+    return serving.isEmpty()
+        ? Optional.empty()
+        : Optional.of(serving.get(random.nextInt(serving.size())));
+  }
+
+  private static boolean serves(SimNode node) {
+    return node.map()
+        .filter(map -> map.node(node.id()).isPresent() && !map.shardsOf(KEYSPACE).isEmpty())
+        .isPresent();
+  }
+
+  private Load someFlood() {
+    return Stream.generate(this::someLoad)
+        .filter(load -> load.requests > 0)
+        .findFirst()
+        .orElseThrow();
   }
 
   Load someLoad() {

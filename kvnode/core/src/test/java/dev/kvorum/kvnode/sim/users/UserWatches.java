@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.sim.users;
 
+import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import dev.kvorum.kvnode.watch.WatchContext;
@@ -11,11 +12,12 @@ final class UserWatches {
 
   private static final WatchContext.Limits LIMITS = new WatchContext.Limits(100, 64 << 10);
 
-  private final IdentityHashMap<KeyValueStore, Watches> byStore = new IdentityHashMap<>();
+  /** Each run of a node has a budget of its own. */
+  private final IdentityHashMap<HeapBudget, Watches> byRun = new IdentityHashMap<>();
 
   Watches of(SimNode node, KeyValueStore store) {
-    return byStore.computeIfAbsent(
-        store,
+    return byRun.computeIfAbsent(
+        node.heap.budget(),
         _ ->
             new Watches(
                 new WatchContext(

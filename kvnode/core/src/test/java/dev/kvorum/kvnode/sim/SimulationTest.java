@@ -234,6 +234,17 @@ class SimulationTest {
           List.of("decisions to COUNT", "decisions to DISMISS", "episodes: upgrade", "move done"),
           Scenario.Kind.RECOVERED,
           List.of("nodes back after a fence", "acknowledged writes that were only saved"),
+          Scenario.Kind.SHARED,
+          List.of(
+              "floods of PUTS with waits",
+              "floods of PUTS with refusals",
+              "floods of GROUPS with waits",
+              "floods of LARGE_PUTS with waits",
+              "floods of RECORDED_WRITES with refusals",
+              "floods of TRANSACTIONS with waits",
+              "floods of SCANS with waits",
+              "floods of SNAPSHOTS with refusals",
+              "floods of WATCHES with refusals"),
           Scenario.Kind.ZONED,
           List.of("shards with fewer replicas", "shards with more replicas"));
 

@@ -27,7 +27,7 @@ final class Flood {
   private final Load load;
   private final List<Runnable> repairs = new ArrayList<>();
   private int underWay;
-  private int unserved;
+  private boolean hasRefusals;
   private boolean hasEnded;
 
   Flood(SimContext context, SimNode node, SimUser heavy, Load load) {
@@ -75,7 +75,7 @@ final class Flood {
           load,
           failure -> {
             underWay--;
-            unserved += failure.isPresent() ? 1 : 0;
+            hasRefusals |= failure.filter(why -> !why.equals("Unknown")).isPresent();
           });
     }
     afterWave.run();
@@ -91,7 +91,7 @@ final class Flood {
     return underWay > 0;
   }
 
-  boolean hasUnservedRequests() {
-    return unserved > 0;
+  boolean hasRefusals() {
+    return hasRefusals;
   }
 }

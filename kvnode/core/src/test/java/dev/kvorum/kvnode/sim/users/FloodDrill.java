@@ -30,19 +30,27 @@ record FloodDrill(SimContext context, List<SimNode> nodes, TwoUsers users) {
         "the light user gets answers",
         () -> clients.stream().allMatch(each -> each.answers().size() >= ProgressChecker.ANSWERS));
     flood.end();
-    for (LightClient client : clients) {
-      ProgressChecker.check(
-          "%s beside %s at node %d".formatted(client.load(), load, node.ordinal()),
-          client.answers());
-    }
+    clients.forEach(client -> check(client, load, node));
     await("the heavy user gets answers", () -> !flood.hasRequestsUnderWay());
-    String judged = "floods of " + load;
-    context.totals().count(judged + " judged");
-    if (heavyWaits() > waitsBefore) {
-      context.totals().count(judged + " that waited");
-    }
-    if (flood.hasUnservedRequests()) {
-      context.totals().count(judged + " that were refused");
+    String floods = "floods of " + load;
+    context.totals().count(floods + " judged");
+    context.totals().add(floods + " with waits", Long.signum(heavyWaits() - waitsBefore));
+    context.totals().add(floods + " with refusals", flood.hasRefusals() ? 1 : 0);
+  }
+
+  /**
+   * The pauses of snapshots may take only 3 % of the time, and a pause lasts until the log has the
+   * writes before it. With slow logs, the light user's own snapshots can use up that time.
+   */
+  private static void check(LightClient client, Load flooded, SimNode node) {
+    var progress =
+        new ProgressChecker(
+            "%s beside %s at node %d".formatted(client.load(), flooded, node.ordinal()),
+            client.answers());
+    if (client.load() == Load.SNAPSHOTS && flooded.logMillis > 0) {
+      progress.checkSomeServed();
+    } else {
+      progress.checkAllServed();
     }
   }
 

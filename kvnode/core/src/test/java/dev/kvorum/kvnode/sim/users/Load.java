@@ -12,7 +12,7 @@ enum Load {
   /** Gets hold nothing that a simulated node limits, so only the light user sends them. */
   GETS(0, 0),
   /** Large puts exceed the bytes that a node may have under way. */
-  LARGE_PUTS(24, 20),
+  LARGE_PUTS(20, 20),
   /** Writes with an idempotency key use up the room for the records of retries. */
   RECORDED_WRITES(50, 0, HeapShare.IDEMPOTENCY),
   /** Transactions across shards use up the memory of their coordinator. */

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.client.admin.ResourceId;
+import dev.kvorum.kvnode.admission.RequestMemory;
+import dev.kvorum.kvnode.admission.ValueMemory;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.KeyspaceRequests;
@@ -13,8 +15,6 @@ import dev.kvorum.kvnode.http.common.BodyReader;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.http.common.ProblemType;
-import dev.kvorum.kvnode.http.common.RequestMemory;
-import dev.kvorum.kvnode.http.common.ValueMemory;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceValidation;
@@ -22,6 +22,7 @@ import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.meta.RestoreRun;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
@@ -125,7 +126,7 @@ final class RestoreService {
           AdminRequestResponses.problem(refusal.get(), ProblemType.KEYSPACE_NOT_FOUND));
     }
     if (!loads.tryAcquire()) {
-      return Answer.refused(new Outcome.Busy());
+      return Answer.refused(new Outcome.Busy(Limit.RESTORE_BODIES));
     }
     try (var body =
         BodyReader.readValue(

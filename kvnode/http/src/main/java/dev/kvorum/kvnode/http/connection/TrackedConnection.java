@@ -1,10 +1,13 @@
 package dev.kvorum.kvnode.http.connection;
 
 import dev.kvorum.kvnode.access.Tenant;
+import dev.kvorum.kvnode.admission.ConnectionMemory;
+import dev.kvorum.kvnode.admission.RequestsInFlight;
+import dev.kvorum.kvnode.admission.WaitBudget;
 import dev.kvorum.kvnode.fair.Places;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.http.common.AnswerMemory;
-import dev.kvorum.kvnode.http.common.HeapProblems;
+import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.watch.ChangeStream;
 import io.helidon.common.concurrency.limits.Limit;
@@ -12,6 +15,7 @@ import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.spi.ServerConnection;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +58,7 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
   private final ClientSession session;
   private final PipelinePace pace;
   private final ConnectionMemory.Place place;
+  private final Runnable refuse;
   private final AtomicReference<State> state = new AtomicReference<>(State.IDLE);
 
   private final Requester withoutTenant = new Requester(Requester.NODE.tenant(), this);
@@ -61,7 +66,8 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
 
   // Those of the current request; for the connection's thread.
   private Requester requester = withoutTenant;
-  private @Nullable RequestPlaces requestPlaces;
+  private Optional<WaitBudget> waitBudget = Optional.empty();
+  private @Nullable RequestsInFlight requestPlaces;
   private @Nullable AnswerMemory answerMemory;
   private Places.@Nullable Taken requestPlace;
   private @Nullable ChangeStream watch;
@@ -70,6 +76,7 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
   /**
    * @param requests the bytes that {@code http} reads
    * @param wait times its reads and writes
+   * @param refuse tells the client that the node has no room for the connection
    */
   TrackedConnection(
       Connections owner,
@@ -77,8 +84,10 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
       RequestStream requests,
       ClientStallTimer wait,
       ClientSocket socket,
-      ConnectionMemory.Place place) {
+      ConnectionMemory.Place place,
+      Runnable refuse) {
     this.place = place;
+    this.refuse = refuse;
     this.socket = socket;
     session = new ClientSession(socket::certificates);
     this.owner = owner;
@@ -100,10 +109,10 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
         return;
       }
       if (place.kind() == ConnectionMemory.Kind.REFUSED) {
-        socket.refuse(HeapProblems.CONNECTIONS);
+        refuse.run();
         return;
       }
-      Requester.binding(() -> requester)
+      WaitBudget.binding(Requester.binding(() -> requester), () -> waitBudget)
           .where(CURRENT, this)
           .call(
               () -> {
@@ -132,7 +141,8 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
   }
 
   /** Names the limits of the request that has begun. */
-  public void admitTo(RequestPlaces places, AnswerMemory memory) {
+  public void admitTo(RequestsInFlight places, AnswerMemory memory, WaitBudget budget) {
+    waitBudget = Optional.of(budget);
     answerMemory = memory;
     requestPlaces = places;
     requester = withoutTenant;
@@ -152,7 +162,21 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
 
   /** As {@link #admit(String, String)}, for a request that is for no keyspace. */
   public void admit() {
-    requestPlace = Objects.requireNonNull(requestPlaces).take();
+    RequestsInFlight places = Objects.requireNonNull(requestPlaces);
+    requestPlace =
+        places
+            .take()
+            .orElseThrow(
+                () ->
+                    Problem.busy(
+                            places.limit(),
+                            "The node answers " + places.max() + " such requests at a time.")
+                        .asException());
+  }
+
+  /** The lines, pages and changes that a response goes on to read have deadlines of their own. */
+  public void beginResponse() {
+    waitBudget = Optional.empty();
   }
 
   private void releaseRequestPlace() {
@@ -166,8 +190,12 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
     return Objects.requireNonNull(answerMemory);
   }
 
+  public ConnectionMemory.Place place() {
+    return place;
+  }
+
   /** If not, it has a spare place, which other connections wait for. */
-  public boolean isLasting() {
+  boolean isLasting() {
     return place.isLasting();
   }
 
@@ -293,6 +321,7 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
 
   private void endRequest() {
     releaseRequestPlace();
+    place.endWatch();
     owner.requestEnded();
     if (watch != null) {
       watch.close();

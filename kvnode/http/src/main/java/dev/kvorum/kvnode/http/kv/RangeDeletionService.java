@@ -1,12 +1,14 @@
 package dev.kvorum.kvnode.http.kv;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.kvnode.admission.RequestMemory;
+import dev.kvorum.kvnode.admission.ValueMemory;
+import dev.kvorum.kvnode.admission.WaitBudget;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.BodyReader;
-import dev.kvorum.kvnode.http.common.HeapProblems;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.IdempotencyHeader;
@@ -14,9 +16,8 @@ import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
-import dev.kvorum.kvnode.http.common.RequestMemory;
 import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
-import dev.kvorum.kvnode.http.common.ValueMemory;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
@@ -75,10 +76,10 @@ final class RangeDeletionService {
               + " atomic. Delete single keys, or send an atomic batch.");
     }
     BodyReader.discard(request, limits.valueBytesMax());
-    long deadlineNanos = System.nanoTime() + parameters.timeout().toNanos();
+    long deadlineNanos = System.nanoTime() + WaitBudget.restNanos(parameters.timeout());
     boolean hasRoom = deletions.tryReserve(DELETION_BYTES);
     if (!hasRoom && !deletions.reserve(SHORT_DELETION_BYTES, deadlineNanos)) {
-      return Problems.answer(HeapProblems.REQUESTS);
+      return Problems.busy(Limit.REQUEST_MEMORY);
     }
     try {
       var deletion =

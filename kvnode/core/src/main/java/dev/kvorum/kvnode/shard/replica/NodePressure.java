@@ -82,7 +82,7 @@ public final class NodePressure {
 
   /**
    * Whether a shard's leader will soon refuse new records for retries, as far as this node's own
-   * replicas show.
+   * replicas and the reports of the shard's nodes show.
    *
    * @param userBytes the records of the user that asks, in all keyspaces
    * @param comingBytes records that are on their way

@@ -112,20 +112,31 @@ final class ReplicatedShare {
   }
 
   /**
-   * See {@link NodePressure#isShortOfRecords}. Without a replica of the shard, the others of its
-   * keyspace stand for it.
+   * See {@link NodePressure#isShortOfRecords}. The leader refuses records when any node of the
+   * shard is full, so the node with the least room counts. Without a replica of the shard, the
+   * others of its keyspace stand for it.
    */
   boolean isShort(ShardDescriptor shard, long userBytes, long comingBytes) {
     int part = hasSeveralKeyspaces() ? USER_HEADROOM_PART_AMONG_KEYSPACES : USER_HEADROOM_PART;
-    long heapBytesMax = (budget.freeBytesAtRest(share) - comingBytes) * part - comingBytes;
+    long freeBytes = budget.freeBytesAtRest(share);
+    long usedBytes = account.usedBytes();
+    for (Placement place : shard.replicas()) {
+      PeerRoom room = peers.get(place.node());
+      if (room != null && place.standing() != IntendedRole.LEAVING) {
+        long freeThereBytes = room.freeBytes() - growthSince(room);
+        freeBytes = Math.min(freeBytes, freeThereBytes);
+        usedBytes = Math.max(usedBytes, room.limitBytes() - freeThereBytes);
+      }
+    }
+    long heapBytesMax = (freeBytes - comingBytes) * part - comingBytes;
     long tableBytesMax =
         RecordSizes.TABLE_BYTES_MAX - RecordSizes.TABLE_BYTES_MAX / HEADROOM_PART - comingBytes;
-    if (account.usedBytes() <= Math.min(heapBytesMax, tableBytesMax)) {
+    if (usedBytes <= Math.min(heapBytesMax, tableBytesMax)) {
       return false;
     }
     List<Part> ofKeyspace = partsOf(shard.keyspace());
     boolean isHere = ofKeyspace.stream().anyMatch(each -> each.shard == shard.id());
-    return Math.max(bytesOf(ofKeyspace), Math.min(userBytes, account.usedBytes())) > heapBytesMax
+    return Math.max(bytesOf(ofKeyspace), Math.min(userBytes, usedBytes)) > heapBytesMax
         || ofKeyspace.stream()
             .anyMatch(each -> (!isHere || each.shard == shard.id()) && each.bytes > tableBytesMax);
   }

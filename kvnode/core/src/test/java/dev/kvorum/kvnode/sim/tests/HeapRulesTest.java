@@ -7,18 +7,29 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.admin.AdminLevel;
+import dev.kvorum.kvnode.access.Tenant;
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
+import dev.kvorum.kvnode.meta.UserCommand;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.checkers.WriterHistory;
 import dev.kvorum.kvnode.sim.world.SimNode;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -77,6 +88,46 @@ class HeapRulesTest {
     cluster.boot(small);
     cluster.untilConverged();
     assertNearlyFull(small, HeapShare.MEMORY_ENGINE);
+  }
+
+  /** The node that takes the writes has plenty of room, so only the reports can warn it. */
+  @Test
+  void aLightUserKeepsAReserveOfRecordsOnTheFullestNodeOfTheShard() {
+    start(EngineKind.MEMORY, 1);
+    for (String user : List.of("heavy", "light")) {
+      long revision = cluster.map().access().revision();
+      cluster.propose(new UserCommand.PutUser(revision, user, List.of(), AdminLevel.NONE));
+    }
+    restartWith(cluster.node(0), 4 * SMALL);
+    restartWith(cluster.node(2), SMALL);
+    cluster.transferLeadership(cluster.node(0));
+    cluster.pass(1_000);
+
+    Outcome.OfWrite outcome;
+    do {
+      outcome = writeLargeRecord("heavy");
+    } while (outcome instanceof Outcome.Committed && written < 1_000);
+    assertInstanceOf(Outcome.IdempotencyTableFull.class, outcome);
+    for (int i = 0; i < 10; i++) {
+      assertInstanceOf(Outcome.Committed.class, writeLargeRecord("light"));
+    }
+  }
+
+  /** The record of a transaction grows with its operations. */
+  private Outcome.OfWrite writeLargeRecord(String user) {
+    Command.Put put = put(user, "v");
+    List<Transaction.Op> operations =
+        new ArrayList<>(
+            Collections.nCopies(64, new Transaction.Check(put.key(), Condition.ALWAYS)));
+    operations.add(put);
+    var id = new IdempotencyKey((user + written++).getBytes(StandardCharsets.UTF_8));
+    var transaction = new Transaction(operations, Optional.of(id));
+    var requester = new Requester(new Tenant(user, "default"), () -> false);
+    return cluster.ask(
+        cluster.node(0),
+        (store, deadline) ->
+            Requester.binding(() -> requester)
+                .call(() -> store.write("default", transaction, deadline)));
   }
 
   @Test

@@ -38,20 +38,29 @@ record FloodDrill(SimContext context, List<SimNode> nodes, TwoUsers users) {
     context.totals().add(floods + " with refusals", flood.hasRefusals() ? 1 : 0);
   }
 
-  /**
-   * The pauses of snapshots may take only 3 % of the time, and a pause lasts until the log has the
-   * writes before it. With slow logs, the light user's own snapshots can use up that time.
-   */
   private static void check(LightClient client, Load flooded, SimNode node) {
     var progress =
         new ProgressChecker(
             "%s beside %s at node %d".formatted(client.load(), flooded, node.ordinal()),
             client.answers());
-    if (client.load() == Load.SNAPSHOTS && flooded.logMillis > 0) {
+    if (mayBeRefused(client.load(), flooded, node)) {
       progress.checkSomeServed();
     } else {
       progress.checkAllServed();
     }
+  }
+
+  /**
+   * Two limits may refuse the light user. The pauses of snapshots may take only 3 % of the time,
+   * and with slow logs that user's own snapshots can use up this time. And a node that lacks a
+   * shard doesn't see the records that the heavy user has made there through other nodes.
+   */
+  private static boolean mayBeRefused(Load sent, Load flooded, SimNode node) {
+    boolean hasAllShards =
+        node.map().orElseThrow().shardsOf(TwoUsers.KEYSPACE).stream()
+            .allMatch(shard -> shard.placeOn(node.id()).isPresent());
+    return (sent == Load.SNAPSHOTS && flooded.logMillis > 0)
+        || (sent == Load.RECORDED_WRITES && flooded == sent && !hasAllShards);
   }
 
   private long heavyWaits() {

@@ -24,7 +24,7 @@ record FloodDrill(SimContext context, List<SimNode> nodes, TwoUsers users) {
     long waitsBefore = heavyWaits();
     List<LightClient> clients =
         List.of(users.lightClient(node, load), users.lightClient(node, users.someLoad()));
-    Flood flood = users.flood(node, load);
+    SimFlood flood = users.flood(node, load);
     flood.begin(nodes, () -> clients.forEach(LightClient::afterWave));
     await(
         "the light user gets answers",

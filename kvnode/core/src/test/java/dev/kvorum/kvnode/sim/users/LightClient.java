@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** Sends one request of the light user at a time, each just behind a wave of a {@link Flood}. */
+/** Sends one request of the light user at a time, each just behind a wave of a {@link SimFlood}. */
 final class LightClient {
 
   private final SimContext context;

@@ -118,7 +118,7 @@ public final class TwoUsers {
 
   private void floodBriefly(SimNode node) {
     Load load = someFlood();
-    Flood flood = flood(node, load);
+    SimFlood flood = flood(node, load);
     flood.begin(nodes, lightClient(node, load)::afterWave);
     context
         .events()
@@ -168,8 +168,8 @@ public final class TwoUsers {
     return loads.get(random.nextInt(loads.size()));
   }
 
-  Flood flood(SimNode node, Load load) {
-    return new Flood(context, node, heavy, load);
+  SimFlood flood(SimNode node, Load load) {
+    return new SimFlood(context, node, heavy, load);
   }
 
   LightClient lightClient(SimNode node, Load load) {

@@ -14,7 +14,7 @@ import java.util.List;
  * wave replaces those that have ended. So requests that take a millisecond meet as well, and the
  * cost of a flood doesn't depend on how quickly the node refuses.
  */
-final class Flood {
+final class SimFlood {
 
   static final long WAVE_NANOS = 250 * MILLI;
 
@@ -30,7 +30,7 @@ final class Flood {
   private boolean hasRefusals;
   private boolean hasEnded;
 
-  Flood(SimContext context, SimNode node, SimUser heavy, Load load) {
+  SimFlood(SimContext context, SimNode node, SimUser heavy, Load load) {
     this.context = context;
     this.node = node;
     this.heavy = heavy;

@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.http.connection;
 import dev.kvorum.kvnode.admission.ConnectionMemory;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.Problem;
-import dev.kvorum.kvnode.http.common.RefusalLog;
+import dev.kvorum.kvnode.http.common.RefusedRequests;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import io.helidon.common.buffers.BufferData;
 import io.helidon.common.socket.HelidonSocket;
@@ -32,7 +32,7 @@ public final class Connections implements ServerConnectionSelector {
   public static final Duration SPARE_CHECK_INTERVAL = Duration.ofMillis(250);
 
   private final ConnectionMemory memory;
-  private final RefusalLog refusals;
+  private final RefusedRequests refusals;
   private final ServerConnectionSelector http1 = http1();
   private final HttpLimits.Timeouts timeouts;
   private final Function<HelidonSocket, ClientSocket> sockets;
@@ -59,7 +59,7 @@ public final class Connections implements ServerConnectionSelector {
       HttpLimits.Timeouts timeouts,
       Function<HelidonSocket, ClientSocket> sockets,
       ConnectionMemory memory,
-      RefusalLog refusals) {
+      RefusedRequests refusals) {
     this.memory = memory;
     this.refusals = refusals;
     this.sockets = sockets;

@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.http.metrics;
 import dev.kvorum.client.admin.TopInfo;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.heap.HeapBudget;
-import dev.kvorum.kvnode.http.common.RefusalLog;
+import dev.kvorum.kvnode.http.common.RefusedRequests;
 import dev.kvorum.kvnode.http.connection.Connections;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
@@ -75,8 +75,8 @@ public final class Metrics {
           .labelNames("limit")
           .register(registry);
 
-  private final RefusalLog refusalLog =
-      new RefusalLog(limit -> refusals.labels(limit.label()).inc());
+  private final RefusedRequests refusedRequests =
+      new RefusedRequests(limit -> refusals.labels(limit.label()).inc());
 
   private final Counter malformed =
       Counter.build(
@@ -168,8 +168,8 @@ public final class Metrics {
   }
 
   /** Feeds {@code kvorum_refusals_total}. */
-  public RefusalLog refusals() {
-    return refusalLog;
+  public RefusedRequests refusals() {
+    return refusedRequests;
   }
 
   public SampleRing samples() {

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.http.usage;
 
 import dev.kvorum.kvnode.admission.ProcessorThrottle;
 import dev.kvorum.kvnode.admission.UserRateLimits;
-import dev.kvorum.kvnode.http.common.RefusalLog;
+import dev.kvorum.kvnode.http.common.RefusedRequests;
 
 /** Where the requests of a node are counted, limited and logged. */
 public record Accounting(
@@ -10,4 +10,4 @@ public record Accounting(
     UserRateLimits limiter,
     ProcessorThrottle throttle,
     WriteLog writes,
-    RefusalLog refusals) {}
+    RefusedRequests refusals) {}

@@ -5,14 +5,14 @@ import java.net.SocketAddress;
 import java.util.function.Consumer;
 
 /** Logs the requests that a node refuses, and counts them by their limits. Any thread. */
-public final class RefusalLog {
+public final class RefusedRequests {
 
   /** Strangers can use up the kinds of the log of credentials, so these refusals have their own. */
   private final AuditLog log = new AuditLog();
 
   private final Consumer<Limit> counter;
 
-  public RefusalLog(Consumer<Limit> counter) {
+  public RefusedRequests(Consumer<Limit> counter) {
     this.counter = counter;
   }
 

@@ -40,7 +40,7 @@ final class RequestStream {
 
   private final Client client;
   private final IntConsumer holdHead;
-  private final DataReader reader = DataReader.create(this::next);
+  private final DataReader reader = new RenewingReader(this::next);
 
   private Part part = Part.REQUEST_LINE;
   private boolean http10;

@@ -13,6 +13,8 @@
  *       ChunkedBodiesTest}.
  *   <li>It adds {@code Content-Length} to responses that must have none: {@code
  *       ContentLengthFilter}, {@code ContentLengthTest}.
+ *   <li>Its reader keeps all received bytes linked, so that young collections can't free them:
+ *       {@code RenewingReader}, {@code RenewingReaderTest}.
  *   <li>Its sockets have no timeout: {@code TrackedContext} and {@code ClientStallTimer}, {@code
  *       StalledClientsTest}.
  *   <li>At a stop it interrupts requests that have begun: {@code TrackedConnection}, {@code

@@ -50,7 +50,8 @@ public final class AdmittingStore implements KeyValueStore {
     clock = node.clock();
 
     sharing = new Sharing(clock.nanos());
-    largeWrites = new LargeWrites(sharing, heap, clock);
+    largeWrites =
+        new LargeWrites(sharing, new RewrittenValues(this::readFromAnyReplica), heap, clock);
     shardWrites = new ShardWrites(sharing, node.map(), node.local()::backlog, heap, clock);
     retryRecords = new UserRetryRecords(node.map(), router, pressure, heap, clock);
     retries = new BusyRetries(heap, clock);
@@ -161,6 +162,12 @@ public final class AdmittingStore implements KeyValueStore {
   public Snapshot snapshot(String keyspace) {
     noteUse();
     return stores.snapshot(keyspace);
+  }
+
+  private Outcome.OfRead readFromAnyReplica(String keyspace, byte[] key, long deadlineNanos) {
+    return stores
+        .known(keyspace)
+        .read(keyspace, key, new Consistency.Stale(Optional.empty()), deadlineNanos);
   }
 
   private KeyValueStore storeOf(String keyspace) {

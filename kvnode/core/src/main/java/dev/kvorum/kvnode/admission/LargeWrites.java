@@ -13,23 +13,30 @@ import dev.kvorum.kvnode.shard.replica.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /**
  * Limits the bytes of large writes that a shared node has under way. {@link ShardWrites} would
  * react too late: it notices a queue only when writes end, and one burst of large writes is seconds
- * of work for the shards. Any thread.
+ * of work for the shards. A touch counts with the value that it rewrites. Any thread.
  */
 final class LargeWrites implements WriteStage {
   private static final int SMALL_BYTES = 16 << 10;
   private static final int BYTES_MAX = 4 << 20;
 
+  /** So many writes with touches go uncounted, which saves most renewals of leases a read. */
+  private static final int UNMEASURED_MAX = 2;
+
   private final Sharing sharing;
+  private final RewrittenValues rewritten;
+  private final Semaphore unmeasured = new Semaphore(UNMEASURED_MAX);
   private final FairPool pool;
   private final Clock clock;
   private final Map<FairPool.Turn, Long> beganNanos = new ConcurrentHashMap<>();
 
-  LargeWrites(Sharing sharing, HeapBudget heap, Clock clock) {
+  LargeWrites(Sharing sharing, RewrittenValues rewritten, HeapBudget heap, Clock clock) {
+    this.rewritten = rewritten;
     this.sharing = sharing;
     this.clock = clock;
     pool =
@@ -41,12 +48,32 @@ final class LargeWrites implements WriteStage {
 
   @Override
   public boolean counts(Write write) {
-    return sharing.isShared() && valueBytes(write.command()) > SMALL_BYTES;
+    return sharing.isShared()
+        && (valueBytes(write.command()) > SMALL_BYTES || RewrittenValues.hasTouch(write.command()));
   }
 
   @Override
   public List<Outcome.OfWrite> admit(Write write, Function<Write, List<Outcome.OfWrite>> next) {
-    FairPool.Turn turn = pool.enqueue(Requester.current(), valueBytes(write.command()));
+    int bytes = valueBytes(write.command());
+    if (!RewrittenValues.hasTouch(write.command())) {
+      return admit(write, bytes, next);
+    }
+    if (!unmeasured.tryAcquire()) {
+      return admit(write, bytes + rewritten.bytes(write), next);
+    }
+    try {
+      return admit(write, bytes, next);
+    } finally {
+      unmeasured.release();
+    }
+  }
+
+  private List<Outcome.OfWrite> admit(
+      Write write, int bytes, Function<Write, List<Outcome.OfWrite>> next) {
+    if (bytes <= SMALL_BYTES) {
+      return next.apply(write);
+    }
+    FairPool.Turn turn = pool.enqueue(Requester.current(), bytes);
     try (turn) {
       if (!turn.await(write.waitUntilNanos())) {
         return write.refused(new Outcome.Busy(Limit.LARGE_WRITES));

@@ -15,8 +15,8 @@
  *       requests-in-flight}, {@code admin-port-key-requests}.
  *   <li>{@code RequestMemory} counts the heap of bodies, batches and responses: {@code
  *       request-memory}.
- *   <li>{@code LargeWrites} counts the bytes of the large writes that a shared node has under way:
- *       {@code large-writes}.
+ *   <li>{@code LargeWrites} counts the bytes of the large writes that a shared node has under way,
+ *       with the values that touches rewrite: {@code large-writes}.
  *   <li>{@code ShardWrites} counts the writes that a shared node has under way in each shard:
  *       {@code shard-writes}.
  *   <li>{@code UserRetryRecords} counts the records for retries that each user has made: {@code

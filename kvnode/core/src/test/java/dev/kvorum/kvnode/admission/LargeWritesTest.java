@@ -7,23 +7,33 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.FakeClock;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 class LargeWritesTest {
   private static final Command LARGEST = ScriptedLog.put("k", "v".repeat(1 << 20));
 
+  private static final Command.Touch TOUCH =
+      new Command.Touch(LARGEST.key(), 1, ((Command.Write) LARGEST).condition(), Optional.empty());
+
+  private static final List<Outcome.OfWrite> REFUSED =
+      List.of(new Outcome.Busy(Limit.LARGE_WRITES));
   private static final List<Outcome.OfWrite> CREATED = List.of(new Outcome.Created(1));
 
   private final FakeClock clock = new FakeClock();
   private final HeapBudget heap = new HeapBudget(100 << 20);
   private final Sharing sharing = new Sharing(clock.nanos());
-  private final LargeWrites writes = new LargeWrites(sharing, heap, clock);
+  private Outcome.OfRead stored = found(1 << 20);
+  private final LargeWrites writes =
+      new LargeWrites(sharing, new RewrittenValues((_, _, _) -> stored), heap, clock);
 
   @Test
   void onlyLargeWritesOnASharedNodeAreCounted() {
@@ -38,6 +48,7 @@ class LargeWritesTest {
   void aFewAreUnderWayUntilTheyAreStuck() {
     assertTrue(
         beside(
+            LARGEST,
             4,
             () -> {
               assertEquals(
@@ -50,15 +61,41 @@ class LargeWritesTest {
     assertEquals(Map.of(), heap.holdings());
   }
 
+  @Test
+  void aTouchCountsWithTheValueThatItRewrites() {
+    sharing.noteUse("one");
+    sharing.noteUse("other");
+    Command transaction = new Transaction(List.of(TOUCH), Optional.empty());
+    assertTrue(writes.counts(write(TOUCH)) && writes.counts(write(transaction)));
+
+    assertTrue(
+        beside(
+            TOUCH,
+            6,
+            () -> {
+              assertEquals(REFUSED, writes.admit(write(TOUCH), _ -> CREATED));
+              assertEquals(REFUSED, writes.admit(write(transaction), _ -> CREATED));
+              stored = new Outcome.Busy(Limit.ENGINE_READS);
+              assertEquals(REFUSED, writes.admit(write(TOUCH), _ -> CREATED));
+              stored = found(100);
+              return beside(TOUCH, 100, () -> true);
+            }));
+    assertEquals(Map.of(), heap.holdings());
+  }
+
+  private static Outcome.Found found(int bytes) {
+    return new Outcome.Found(new byte[bytes], 1, OptionalLong.empty());
+  }
+
   private WriteStage.Write write(Command command) {
     return new WriteStage.Write("default", command, clock.nanos(), clock.nanos());
   }
 
-  private boolean beside(int underWay, BooleanSupplier check) {
+  private boolean beside(Command command, int underWay, BooleanSupplier check) {
     return underWay == 0
         ? check.getAsBoolean()
         : writes
-            .admit(write(LARGEST), _ -> beside(underWay - 1, check) ? CREATED : List.of())
+            .admit(write(command), _ -> beside(command, underWay - 1, check) ? CREATED : List.of())
             .equals(CREATED);
   }
 }

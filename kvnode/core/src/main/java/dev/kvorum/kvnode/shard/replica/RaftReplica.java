@@ -260,7 +260,7 @@ public final class RaftReplica {
     inbox.put(new ReplicaInput.HoldStep((hold, now) -> hold.confirm(cut, term, answer, now)));
   }
 
-  /** Whether this leader rests after its last hold for a snapshot. */
+  /** Whether this leader rests after its last hold for a snapshot, or lags too much for one. */
   public boolean refusesSnapshots() {
     return driver.refusesSnapshots();
   }

@@ -180,6 +180,7 @@ final class ReplicaDriver {
       turn.removeFirst();
     }
     hold.endIfBroken(now);
+    hold.measureLag(now);
     lockQueue.release(now);
     if (inbox.takeProbe()) {
       reads.probe();

@@ -50,6 +50,7 @@ public final class WriteHold {
   private final PendingReads reads;
   private final int queuedMax;
   private final Queue<PendingWrite> waiting = new ArrayDeque<>();
+  private final ApplyLag lag = new ApplyLag(NANOS_MAX);
   private @Nullable Hold hold;
   private long sinceNanos;
 
@@ -96,9 +97,13 @@ public final class WriteHold {
     }
   }
 
-  /** Thread-safe. */
+  /**
+   * A leader refuses while it rests, and while it lags so much that a hold would end without a
+   * view. Such a hold would pause the writes in vain, and its rest would refuse snapshots for long
+   * after the leader has caught up. Thread-safe.
+   */
   boolean refusesSnapshots(long now) {
-    return restUntilNanos.stream().anyMatch(until -> now - until < 0);
+    return lag.isTooLong() || restUntilNanos.stream().anyMatch(until -> now - until < 0);
   }
 
   void begin(long cut, Purpose purpose, Consumer<HoldResult> answer, long now) {
@@ -112,6 +117,11 @@ public final class WriteHold {
       unanswered = Optional.of(answer);
       takeViewIfApplied();
     }
+  }
+
+  /** Comes in each turn of the replica. */
+  void measureLag(long now) {
+    lag.update(core.applied(), core.leads() ? core.lastPosition().index() : 0, now);
   }
 
   /** Answers with a view once the engine has the whole log. */

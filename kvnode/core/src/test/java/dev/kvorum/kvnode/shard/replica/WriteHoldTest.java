@@ -71,6 +71,26 @@ class WriteHoldTest {
     assertEquals(List.of(0, 3, 6, 18, 35, 51), begun);
   }
 
+  /** Otherwise the hold ends without a view, and its rest refuses snapshots for seconds. */
+  @Test
+  void aLeaderThatLagsHoldsForNoSnapshotUntilItHasCaughtUp() {
+    group.delivers = _ -> false;
+    List<WriteResult> slow = group.offer(leader, ScriptedLog.put("slow", "v"));
+    group.passMillis(400);
+    assertFalse(leader.replica.refusesSnapshots());
+    group.passMillis(150);
+
+    leader.replica.holdWrites(CUT, WriteHold.Purpose.SNAPSHOT, results::add);
+    group.settle();
+    assertEquals(List.of(new HoldResult.Busy()), results);
+
+    group.delivers = _ -> true;
+    group.until(() -> !slow.isEmpty());
+    group.passMillis(10);
+    assertTrue(leader.replica.leads());
+    assertFalse(leader.replica.refusesSnapshots());
+  }
+
   @Test
   void stepsOfTheShardWaitToo() {
     hold();

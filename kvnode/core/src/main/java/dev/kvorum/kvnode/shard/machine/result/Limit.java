@@ -73,7 +73,7 @@ public enum Limit {
       "Read each snapshot to its end without delay, take fewer at a time, or ask another node."),
   SNAPSHOT_PAUSES(
       17,
-      "A snapshot pauses the writes of its keyspace, and the pauses have used up their share of the time.",
+      "A snapshot pauses the writes of its keyspace, and the pauses have used up their share of the time, or a shard is too far behind with its writes.",
       "Take fewer snapshots, give the request a longer timeout, or scan without a snapshot."),
   SNAPSHOT_READ(
       18,

@@ -116,11 +116,12 @@ record HttpExchange(ServerRequest request, ServerResponse response, TrackedConne
     if (!connection.discardsBody()) {
       throw new CloseConnectionException("the node is too busy to read a refused body");
     }
-    if (!closesConnection()
-        || !request.content().hasEntity()
-        || request.content().consumed()
-        || leavesBodyUnsent()) {
-      return; // nothing to read, or Helidon reads it before the next request
+    if (!request.content().hasEntity() || request.content().consumed() || leavesBodyUnsent()) {
+      return;
+    }
+    connection.restBeforeDiscarding(request.headers().contentLength().orElse(0));
+    if (!closesConnection()) {
+      return; // Helidon reads it before the next request
     }
     try {
       request.content().consume();

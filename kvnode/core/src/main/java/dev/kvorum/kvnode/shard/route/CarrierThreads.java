@@ -14,7 +14,7 @@ import jdk.management.VirtualThreadSchedulerMXBean;
  * The carrier threads of this process: one for each processor, and more while reads hold them. The
  * JDK itself replaces carriers that wait in its own file methods, but not those in native code.
  */
-final class CarrierThreads {
+public final class CarrierThreads {
 
   static final CarrierThreads OF_PROCESS = new CarrierThreads();
 
@@ -78,7 +78,7 @@ final class CarrierThreads {
       LockSupport.parkNanos(this, CHECK_NANOS);
       int held = reads.active();
       idleChecks = held > 0 ? 0 : idleChecks + 1;
-      if (held > 0 && reads.ended() == ended && threadsWait()) {
+      if (held > 0 && reads.ended() == ended && queuedThreads() > 0) {
         addCarriers(held);
         added = true;
       }
@@ -89,8 +89,9 @@ final class CarrierThreads {
     }
   }
 
-  private static boolean threadsWait() {
-    return scheduler().getQueuedVirtualThreadCount() > 0;
+  /** The number of virtual threads that wait for a carrier. */
+  public static long queuedThreads() {
+    return scheduler().getQueuedVirtualThreadCount();
   }
 
   /**
@@ -139,6 +140,12 @@ final class CarrierThreads {
   }
 
   private static VirtualThreadSchedulerMXBean scheduler() {
-    return ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+    return Scheduler.BEAN;
+  }
+
+  /** The bean is looked up at its first use, and not while a node starts. */
+  private static final class Scheduler {
+    static final VirtualThreadSchedulerMXBean BEAN =
+        ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
   }
 }

@@ -5,6 +5,8 @@ import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.RefusalLog;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
+import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.route.CarrierThreads;
 import io.helidon.common.buffers.BufferData;
 import io.helidon.common.socket.HelidonSocket;
 import io.helidon.webserver.ConnectionContext;
@@ -42,6 +44,9 @@ public final class Connections implements ServerConnectionSelector {
   private final AtomicInteger watches = new AtomicInteger();
   private final AtomicInteger slowCutOff = new AtomicInteger();
   private final AtomicInteger resting = new AtomicInteger();
+  private final TransferPace transfers =
+      new TransferPace(
+          Runtime.getRuntime().availableProcessors(), CarrierThreads::queuedThreads, Clock.SYSTEM);
   private volatile boolean draining;
   private volatile boolean closed;
 
@@ -155,6 +160,10 @@ public final class Connections implements ServerConnectionSelector {
 
   AtomicInteger resting() {
     return resting;
+  }
+
+  TransferPace transfers() {
+    return transfers;
   }
 
   void slowClientCutOff() {

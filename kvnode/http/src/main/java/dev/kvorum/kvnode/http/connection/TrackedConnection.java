@@ -65,6 +65,9 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
   private final Requester withoutTenant = new Requester(Requester.NODE.tenant(), this);
   private volatile boolean isCutOff;
 
+  /** How much the connection had sent at its last rest; for the connection's thread. */
+  private long restedAtBytes;
+
   // Those of the current request; for the connection's thread.
   private Requester requester = withoutTenant;
   private Optional<WaitBudget> waitBudget = Optional.empty();
@@ -250,6 +253,25 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
   public void restIfPipelined() {
     if (requests.hasBytesAhead()) {
       pace.beforeNext();
+      restAfterLongWrite();
+    }
+  }
+
+  /**
+   * Lets other threads have the carrier if the connection has sent much ({@link TransferPace}). The
+   * caller must not hold the memory of a response, or other requests would be refused meanwhile.
+   */
+  public void restAfterLongWrite() {
+    if (wait.writtenBytes() - restedAtBytes >= TransferPace.SLICE_BYTES) {
+      restedAtBytes = wait.writtenBytes();
+      owner.transfers().rest(requester.tenant());
+    }
+  }
+
+  /** As {@link #restAfterLongWrite}, before so many bytes of a refused body are discarded. */
+  public void restBeforeDiscarding(long bytes) {
+    if (bytes >= TransferPace.SLICE_BYTES) {
+      owner.transfers().rest(requester.tenant());
     }
   }
 
@@ -293,11 +315,28 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
   @Override
   public boolean cutOffIfSlow() {
     if (wait.giveUpIfSlow()) {
-      isCutOff = true;
-      owner.slowClientCutOff();
-      http.close(true);
+      cutOff();
     }
     return isCutOff;
+  }
+
+  @Override
+  public boolean mayBeSilent() {
+    return isCutOff || wait.mayBeSilent();
+  }
+
+  @Override
+  public boolean cutOffIfSilent() {
+    if (wait.giveUpIfSilent()) {
+      cutOff();
+    }
+    return isCutOff;
+  }
+
+  private void cutOff() {
+    isCutOff = true;
+    owner.slowClientCutOff();
+    http.close(true);
   }
 
   /** Helidon calls this when it stops. */

@@ -112,7 +112,7 @@ record TrackedContext(ConnectionContext context, RequestStream requests, DataWri
 
     private void writePiece(BufferData piece) {
       int bytes = piece.available();
-      client.begin();
+      client.beginWrite(bytes);
       socket.write(piece);
       client.end(bytes);
     }

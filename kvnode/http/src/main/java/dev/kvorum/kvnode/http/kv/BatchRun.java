@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.Problems;
+import dev.kvorum.kvnode.http.connection.TrackedConnection;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.http.usage.RequestUsage;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
@@ -116,6 +117,7 @@ public final class BatchRun {
           beginLines(threads);
           awaitDue(responses);
           writeAnswers(responses, metrics);
+          TrackedConnection.current().restAfterLongWrite();
         }
         responses.end();
       }

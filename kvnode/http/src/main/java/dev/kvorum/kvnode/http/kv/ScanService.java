@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.QueryParameters;
+import dev.kvorum.kvnode.http.connection.TrackedConnection;
 import dev.kvorum.kvnode.http.usage.RequestUsage;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
@@ -176,6 +177,7 @@ final class ScanService {
         more = writeDue(lines, out);
         if (more.isPresent() && !isEnough()) {
           rest = more.get();
+          TrackedConnection.current().restAfterLongWrite();
           read();
         }
       }

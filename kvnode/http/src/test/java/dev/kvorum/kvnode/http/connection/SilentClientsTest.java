@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http.connection;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.heap.HeapBudget;
@@ -97,31 +98,29 @@ class SilentClientsTest {
     try (var servers = servers();
         var reader = servers.connect();
         var threads = Executors.newCachedThreadPool()) {
-      reader.send(RawConnection.latin1("GET /kv/default?prefix=huge HTTP/1.1\r\nHost: a\r\n\r\n"));
+      reader.send(RawConnection.latin1("GET /kv/default/huge HTTP/1.1\r\nHost: a\r\n\r\n"));
       while (!reader.line().isEmpty()) {
         // These are the headers.
       }
-      Future<Long> read = threads.submit(() -> readSteadily(reader));
+      Future<Integer> read = threads.submit(() -> readSteadily(reader));
       while (!read.isDone()) {
-        var _ = Kind.SCAN.isServed(servers);
+        var _ = Kind.GET.isServed(servers);
         LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
       }
 
-      assertTrue(read.get() > VALUES * MIB);
+      assertEquals(VALUES * MIB, read.get());
     }
   }
 
   /** Reads the first 3 MiB at 1 MB/s. By then the socket has room for the rest. */
-  private static long readSteadily(RawConnection reader) throws IOException {
+  private static int readSteadily(RawConnection reader) throws IOException {
     long began = System.nanoTime();
-    long bytes = 0;
-    for (int length = reader.chunk().length; length > 0; length = reader.chunk().length) {
-      bytes += length;
-      if (bytes < 3 * MIB) {
-        LockSupport.parkNanos(began + 1_000 * bytes - System.nanoTime());
-      }
+    int bytes = 0;
+    while (bytes < 3 * MIB) {
+      bytes += reader.exactly(16 << 10).length;
+      LockSupport.parkNanos(began + 1_000L * bytes - System.nanoTime());
     }
-    return bytes;
+    return bytes + reader.exactly(VALUES * MIB - bytes).length;
   }
 
   private static double openConnections(TestServers servers) throws IOException {

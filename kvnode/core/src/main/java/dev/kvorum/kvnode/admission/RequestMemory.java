@@ -44,7 +44,7 @@ public final class RequestMemory {
   public ValueMemory phase(String name, long bytesMax, int copies) {
     var size =
         new PoolSize(account, bytesMax * copies, bytesMax / PoolSize.RESERVE_PART, overdraft);
-    return new ValueMemory(FairPool.ofRequestMemory(heap.ledger(name), size, Clock.SYSTEM), copies);
+    return new ValueMemory(pool(name, size), copies);
   }
 
   /** A phase of admin requests. */

@@ -12,7 +12,7 @@ import java.util.List;
  */
 final class RewrittenValues {
 
-  /** A transaction with more touches counts as the largest, because each read takes time. */
+  /** Each read takes time, so the first touches of a transaction stand for all of them. */
   private static final int READS_MAX = 32;
 
   /** Reads a key from any replica, however stale its value is. */
@@ -33,15 +33,12 @@ final class RewrittenValues {
   /** The size of the touched values now. It may have changed when the write is applied. */
   int bytes(WriteStage.Write write) {
     List<? extends Transaction.Op> touches = touches(write.command());
-    if (touches.size() > READS_MAX) {
-      return Transaction.VALUE_BYTES_MAX;
-    }
-
-    int bytes = 0;
-    for (int i = 0; i < touches.size() && bytes < Transaction.VALUE_BYTES_MAX; i++) {
+    int reads = Math.min(touches.size(), READS_MAX);
+    long bytes = 0;
+    for (int i = 0; i < reads && bytes < Transaction.VALUE_BYTES_MAX; i++) {
       bytes += bytes(reader.read(write.keyspace(), touches.get(i).key(), write.waitUntilNanos()));
     }
-    return bytes;
+    return (int) Math.min(Transaction.VALUE_BYTES_MAX, bytes * touches.size() / reads);
   }
 
   /** A flood must not pass uncounted because it has made the node too busy to read. */

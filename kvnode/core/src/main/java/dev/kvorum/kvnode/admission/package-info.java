@@ -40,6 +40,8 @@
  *       <ul>
  *         <li>{@code BatchRun}: {@code batch-time}, {@code batch-order}. {@code BatchCapacity}
  *             refuses no line, but lets a batch go on line by line.
+ *         <li>{@code TransferPace} refuses nothing, but lets long responses rest while other
+ *             threads wait for a processor.
  *         <li>{@code WatchMemory}: {@code watch-memory}.
  *         <li>{@code ScanMemory}: {@code scan-memory}.
  *         <li>{@code TransactionCoordinator}: {@code transaction-memory}.

@@ -1,12 +1,13 @@
 package dev.kvorum.kvnode.fair;
 
 import dev.kvorum.kvnode.access.Tenant;
-import dev.kvorum.kvnode.fair.Holders.Holding;
 import dev.kvorum.kvnode.heap.TenantLedger;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
@@ -20,16 +21,6 @@ import java.util.concurrent.locks.LockSupport;
  *       is among the heaviest users.
  *   <li>Work under way can't be taken back. So a tenant that holds little, or is outweighed, may
  *       use a reserve. One user gets half of that.
- * </ol>
- *
- * <p>A pool {@linkplain #ofRequestMemory of the memory of requests} has further rules, because a
- * few clients that don't read are enough to fill it:
- *
- * <ol>
- *   <li>The first in line also takes back what silent clients of its own tenant hold.
- *   <li>After that the newest waiter of a tenant goes first for a while. The older waiters have
- *       probably come with the silent client, and each would hold the memory for as long.
- *   <li>The request that gets memory which was taken back keeps it for a while ({@link KeptRoom}).
  * </ol>
  */
 public final class FairPool {
@@ -46,34 +37,11 @@ public final class FairPool {
    */
   private static final int SMALL_CLAIM = 16 << 10;
 
-  /** A silent client is found out in this time. */
-  private static final Duration WAIT_FOR_SILENT_MAX = Duration.ofMillis(800);
-
-  /** As long as a request waits for the memory of its body. */
-  private static final long NEWEST_FIRST_NANOS = Duration.ofSeconds(2).toNanos();
-
-  private enum Content {
-    REQUEST_MEMORY,
-    OTHER
-  }
-
-  /** What some callers of {@link #claim} wait for. */
-  private static final class Claims {
-    final long waitNanosMax;
-    long amount;
-
-    Claims(long waitNanosMax) {
-      this.waitNanosMax = waitNanosMax;
-    }
-  }
-
-  private final Content content;
   private final PoolSize size;
   private final Clock clock;
   private final TenantLedger held;
   private final TenantLedger heldOfReserve = TenantLedger.unlisted();
-  private final Holders holders;
-  private final KeptRoom kept;
+  private final Map<Requester, Long> holders = new LinkedHashMap<>();
   private final WaitingLine<Turn> waiting;
 
   private volatile long max;
@@ -84,15 +52,8 @@ public final class FairPool {
   private long usedOfReserve;
   private int overdrawn;
 
-  /** The two kinds are counted separately, so that a flood's claims keep no light tenant out. */
-  private final Claims lightClaims = new Claims(Long.MAX_VALUE);
-
-  private final Claims claimsBehindSilent = new Claims(WAIT_FOR_SILENT_MAX.toNanos());
-
-  private OptionalLong newestFirstUntilNanos = OptionalLong.empty();
-
-  /** Whether a client was cut off, and no waiter has got its memory yet. */
-  private boolean hasTakenBack;
+  /** What the callers of {@link #claim} wait for. */
+  private long claimed;
 
   /**
    * What the callers of {@link #claim} occupy while they wait for the lock. A virtual thread that
@@ -102,19 +63,7 @@ public final class FairPool {
   private final AtomicLong arriving = new AtomicLong();
 
   public FairPool(TenantLedger held, PoolSize size, Clock clock) {
-    this(Content.OTHER, held, size, clock);
-  }
-
-  /** For memory that requests hold while they wait for their clients. */
-  public static FairPool ofRequestMemory(TenantLedger held, PoolSize size, Clock clock) {
-    return new FairPool(Content.REQUEST_MEMORY, held, size, clock);
-  }
-
-  private FairPool(Content content, TenantLedger held, PoolSize size, Clock clock) {
-    this.content = content;
     this.held = held;
-    holders = new Holders(held);
-    kept = new KeptRoom(held, holders::of, clock);
     this.size = size;
     max = size.max();
     this.clock = clock;
@@ -123,12 +72,14 @@ public final class FairPool {
 
   /** Reserves if there is room now. It passes those who wait, unless it outweighs the first. */
   public synchronized boolean tryReserve(Requester requester, long amount) {
-    return (mayPass(requester) && tryTake(requester, amount))
-        || tryTakeOfReserve(requester, amount);
+    return tryReserveWithinLimit(requester, amount) || tryTakeOfReserve(requester, amount);
   }
 
-  private boolean mayPass(Requester requester) {
-    return !hasWaiters() || !held.outweighs(requester.tenant(), first().requester.tenant());
+  /** As {@link #tryReserve}, but it leaves the reserve alone. */
+  public synchronized boolean tryReserveWithinLimit(Requester requester, long amount) {
+    boolean yields =
+        hasWaiters() && held.outweighs(requester.tenant(), waiting.first().requester.tenant());
+    return !yields && tryTake(requester, amount);
   }
 
   /** Waits in line; false if the time has passed or the thread is interrupted. */
@@ -145,11 +96,10 @@ public final class FairPool {
    * Reserves what the caller already occupies, such as a value that it has read. The value stays in
    * the heap while the caller waits, so few callers may wait: only those whose tenant holds much
    * less than another. Together they may wait for as much as the reserve holds, and a single caller
-   * for any amount. As many more may wait for a silent client of their own tenant.
+   * for any amount.
    */
   public boolean claim(Requester requester, long amount, Duration waitMax) {
     long ahead = arriving.getAndAdd(amount);
-    Claims claims;
     try {
       if (ahead > max && amount > SMALL_CLAIM) {
         return false;
@@ -158,23 +108,20 @@ public final class FairPool {
         if (tryReserve(requester, amount)) {
           return true;
         }
-        boolean isLight = held.isOutweighed(requester.tenant());
-        claims = isLight ? lightClaims : claimsBehindSilent;
-        if ((claims.amount > 0 && claims.amount + amount > size.reserve())
-            || (!isLight && mayBeSilent(requester.tenant()).isEmpty())) {
+        if (!held.isOutweighed(requester.tenant())
+            || (claimed > 0 && claimed + amount > size.reserve())) {
           return false;
         }
-        claims.amount += amount;
+        claimed += amount;
       }
     } finally {
       arriving.addAndGet(-amount);
     }
     try {
-      return reserve(
-          requester, amount, clock.nanos() + Math.min(waitMax.toNanos(), claims.waitNanosMax));
+      return reserve(requester, amount, clock.nanos() + waitMax.toNanos());
     } finally {
       synchronized (this) {
-        claims.amount -= amount;
+        claimed -= amount;
       }
     }
   }
@@ -182,8 +129,7 @@ public final class FairPool {
   /** A place in line for the current thread, which may do other things while it waits. */
   public synchronized Turn enqueue(Requester requester, long amount) {
     var turn = new Turn(requester, amount);
-    boolean isNext = !hasWaiters() || (kept.isKeptFor(requester) && mayPass(requester));
-    turn.isGranted = isNext && tryTake(requester, amount);
+    turn.isGranted = !hasWaiters() && tryTake(requester, amount);
     if (!turn.isGranted) {
       waiting.add(requester.tenant(), turn);
     }
@@ -194,7 +140,7 @@ public final class FairPool {
   public synchronized void add(Requester requester, long amount) {
     size.account().add(amount);
     used += amount;
-    holders.add(requester, amount);
+    count(requester, amount);
   }
 
   /** Gives back all or a part of what this requester has reserved. */
@@ -210,7 +156,7 @@ public final class FairPool {
     overdrawn -= repaid;
     size.overdraft().release(repaid);
     size.account().release(amount);
-    holders.add(requester, -amount);
+    count(requester, -amount);
     waiting.served(requester.tenant());
     grant();
   }
@@ -231,15 +177,12 @@ public final class FairPool {
   }
 
   private boolean tryTake(Requester requester, long amount) {
-    long keptFree = used == 0 ? 0 : kept.keptFrom(requester);
-    boolean isWithinLimit = used + keptFree + amount <= max || (used == 0 && max > 0);
-    if (!isWithinLimit
-        || (keptFree > 0 && keptFree + amount > size.account().freeBytes())
-        || !(size.account().tryReserve(amount) || tryOverdraw(amount))) {
+    boolean isWithinLimit = used + amount <= max || (used == 0 && max > 0);
+    if (!isWithinLimit || !(size.account().tryReserve(amount) || tryOverdraw(amount))) {
       return false;
     }
     used += amount;
-    holders.add(requester, amount);
+    count(requester, amount);
     return true;
   }
 
@@ -263,7 +206,7 @@ public final class FairPool {
     size.account().add(amount);
     usedOfReserve += amount;
     heldOfReserve.add(tenant, amount);
-    holders.add(requester, amount);
+    count(requester, amount);
     return true;
   }
 
@@ -275,22 +218,16 @@ public final class FairPool {
     return held.of(tenant) <= (max == 0 ? size.reserve() : Math.min(size.reserve(), max)) / 4;
   }
 
-  /** Of a line that isn't empty. */
-  private Turn first() {
-    if (newestFirstUntilNanos.isPresent()
-        && clock.nanos() - newestFirstUntilNanos.getAsLong() >= 0) {
-      newestFirstUntilNanos = OptionalLong.empty();
+  private void count(Requester requester, long amount) {
+    held.add(requester.tenant(), amount);
+    if (holders.merge(requester, amount, Long::sum) == 0) {
+      holders.remove(requester);
     }
-    return newestFirstUntilNanos.isPresent() ? waiting.newestOfFirstTenant() : waiting.first();
-  }
-
-  private List<Holding> mayBeSilent(Tenant tenant) {
-    return content == Content.REQUEST_MEMORY ? holders.thatMayBeSilent(tenant) : List.of();
   }
 
   private void grant() {
     while (hasWaiters()) {
-      Turn first = first();
+      Turn first = waiting.first();
       if (!first.thread.equals(Thread.currentThread())) {
         LockSupport.unpark(first.thread); // to go on, or to poll
       }
@@ -299,6 +236,21 @@ public final class FairPool {
       }
       first.granted();
     }
+  }
+
+  private record Holding(Requester requester, long amount) {}
+
+  /** Those of the heaviest user come first, and among them the oldest. */
+  private List<Holding> holdingsThatOutweigh(Tenant light) {
+    if (!held.isOutweighed(light)) {
+      return List.of();
+    }
+    return holders.entrySet().stream()
+        .filter(entry -> held.outweighs(entry.getKey().tenant(), light))
+        .filter(entry -> !held.isUserOutweighed(entry.getKey().tenant().user()))
+        .map(entry -> new Holding(entry.getKey(), entry.getValue()))
+        .sorted(Comparator.comparingLong(each -> -held.ofUser(each.requester().tenant().user())))
+        .toList();
   }
 
   /** A place in line, and then the reservation. Any thread may close it. */
@@ -320,7 +272,6 @@ public final class FairPool {
       while (true) {
         long nanos = untilNanos - clock.nanos();
         List<Holding> heavier = List.of();
-        List<Holding> own = List.of();
         synchronized (FairPool.this) {
           grant();
           if (!isGranted && tryTakeOfReserve(requester, amount)) {
@@ -330,13 +281,12 @@ public final class FairPool {
           if (isGranted || nanos <= 0 || thread.isInterrupted()) {
             return isGranted;
           }
-          if (first().equals(this)) {
+          if (waiting.first().equals(this)) {
             nanos = Math.min(nanos, POLL_NANOS);
-            heavier = holders.thatOutweigh(requester.tenant());
-            own = mayBeSilent(requester.tenant());
+            heavier = holdingsThatOutweigh(requester.tenant());
           }
         }
-        takeBack(heavier, own);
+        takeBack(heavier);
         clock.parkNanos(this, nanos);
       }
     }
@@ -344,42 +294,13 @@ public final class FairPool {
     private void granted() {
       isGranted = true;
       waiting.remove(requester.tenant(), this);
-      if (hasTakenBack) {
-        hasTakenBack = false;
-        kept.keep(requester, amount);
-      }
     }
 
-    private void takeBack(List<Holding> heavier, List<Holding> own) {
+    private void takeBack(List<Holding> heavier) {
       long missing = amount;
       for (Holding holding : heavier) {
         if (missing > 0 && holding.requester().client().cutOffIfSlow()) {
           missing -= holding.amount();
-          wasCutOff(holding);
-        }
-      }
-      for (Holding holding : own) {
-        if (missing > 0 && holding.requester().client().cutOffIfSilent()) {
-          missing -= holding.amount();
-          wasCutOff(holding);
-        }
-      }
-    }
-
-    private void wasCutOff(Holding holding) {
-      synchronized (FairPool.this) {
-        if (content != Content.REQUEST_MEMORY) {
-          return;
-        }
-        kept.drop(holding.requester());
-        if (isGranted) { // the client's memory has come back already
-          kept.keep(requester, amount);
-        } else {
-          hasTakenBack = true;
-        }
-        if (holding.requester().tenant().equals(requester.tenant())) {
-          newestFirstUntilNanos = OptionalLong.of(clock.nanos() + NEWEST_FIRST_NANOS);
-          grant();
         }
       }
     }

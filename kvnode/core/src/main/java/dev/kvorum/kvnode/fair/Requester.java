@@ -19,19 +19,6 @@ public record Requester(Tenant tenant, Client client) {
      * then the request soon gives back all that it holds.
      */
     boolean cutOffIfSlow();
-
-    /** Whether the request has been waiting for its client, or was cut off. It never blocks. */
-    default boolean mayBeSilent() {
-      return false;
-    }
-
-    /**
-     * As {@link #cutOffIfSlow}, but only for a client that has sent or taken nothing at all for as
-     * long. The caller must ask again and again, because each call only looks once.
-     */
-    default boolean cutOffIfSilent() {
-      return false;
-    }
   }
 
   /** That of the calling thread's request, or else {@link #NODE}. */

@@ -52,16 +52,7 @@ final class WaitingLine<T> {
 
   /** Of a line that isn't empty. */
   T first() {
-    return ofFirstTenant().getFirst();
-  }
-
-  /** As {@link #first}, but the waiter of that tenant that came last. */
-  T newestOfFirstTenant() {
-    return ofFirstTenant().getLast();
-  }
-
-  private SequencedSet<T> ofFirstTenant() {
-    return least(least(byUser, held::ofUser), held::of);
+    return least(least(byUser, held::ofUser), held::of).getFirst();
   }
 
   /** A tenant has had its turn, and goes behind those that hold the same. */

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.fail;
 import dev.kvorum.kvnode.access.Tenant;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.FakeClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,101 +100,6 @@ class FairPoolTest {
     assertTrue(pool.tryReserve(noisy, 9));
     assertTrue(pool.tryReserve(new Requester(new Tenant("slow", "a"), () -> fail("cut off")), 1));
     assertFalse(pool.reserve(quiet, 1, System.nanoTime() + 30_000_000));
-  }
-
-  @Test
-  void aSilentClientGivesTheMemoryOfRequestsBackToItsOwnTenant() {
-    FairPool memory = requestMemory(1);
-    var client = new IdleClient(memory, noisy);
-    assertFalse(memory.claim(noisy, 1, Duration.ofHours(1)), "the client is only slow");
-
-    client.isSilent = true;
-
-    assertTrue(memory.claim(noisy, 1, Duration.ofHours(1)));
-    assertTrue(client.isCutOff);
-  }
-
-  @Test
-  void aSilentClientKeepsItsPlacesAndWhatItHoldsForTheNode() {
-    FairPool places = pool(1, 0);
-    new IdleClient(places, noisy).isSilent = true;
-    assertFalse(places.reserve(noisy, 1, System.nanoTime() + 30_000_000));
-
-    FairPool memory = requestMemory(1);
-    new IdleClient(memory, Requester.NODE).isSilent = true;
-    assertFalse(memory.reserve(Requester.NODE, 1, System.nanoTime() + 30_000_000));
-  }
-
-  @Test
-  void theNewestWaiterGoesFirstAfterASilentClient() {
-    FairPool memory = requestMemory(1);
-    new IdleClient(memory, noisy).isSilent = true;
-    var oldest = memory.enqueue(noisy, 1);
-    var older = memory.enqueue(noisy, 1);
-    var newest = memory.enqueue(noisy, 1);
-
-    while (!newest.await(System.nanoTime())) {
-      assertFalse(oldest.await(System.nanoTime() + 1_000_000));
-      var _ = newest.await(System.nanoTime() + 1_000_000);
-    }
-
-    assertEquals(List.of(false, false, true), granted(oldest, older, newest));
-  }
-
-  @Test
-  void memoryThatWasTakenBackIsKeptForTheNextPageForAWhile() {
-    var clock = new FakeClock();
-    var memory = FairPool.ofRequestMemory(heap.ledger("bytes"), PoolSize.ofPlaces(4, 0), clock);
-    assertTrue(memory.tryReserve(noisy, 3));
-    var client = new IdleClient(memory, noisy);
-    assertTrue(memory.claim(quiet, 1, Duration.ofHours(1)));
-    assertTrue(client.isCutOff);
-    var next = memory.enqueue(noisy, 1);
-
-    memory.release(quiet, 1);
-    assertFalse(next.await(clock.nanos()));
-    assertTrue(memory.tryReserve(quiet, 1));
-
-    memory.release(quiet, 1);
-    clock.passMillis(2_000);
-    assertTrue(next.await(clock.nanos()));
-  }
-
-  /** A slow client that holds one unit. Its request gives the unit back at the next look. */
-  private static final class IdleClient implements Requester.Client {
-    private final FairPool pool;
-    private final Requester requester;
-    boolean isSilent;
-    boolean isCutOff;
-
-    IdleClient(FairPool pool, Requester like) {
-      this.pool = pool;
-      requester = new Requester(like.tenant(), this);
-      assertTrue(pool.tryReserve(requester, 1));
-    }
-
-    @Override
-    public boolean cutOffIfSlow() {
-      if (isCutOff) {
-        pool.release(requester, 1);
-      }
-      isCutOff = true;
-      return true;
-    }
-
-    @Override
-    public boolean mayBeSilent() {
-      return isSilent;
-    }
-
-    @Override
-    public boolean cutOffIfSilent() {
-      return isSilent && cutOffIfSlow();
-    }
-  }
-
-  private FairPool requestMemory(int max) {
-    return FairPool.ofRequestMemory(heap.ledger("bytes"), PoolSize.ofPlaces(max, 0), Clock.SYSTEM);
   }
 
   @Test

@@ -140,8 +140,7 @@ public final class RawConnection implements AutoCloseable {
     return chunk;
   }
 
-  /** The next bytes; throws if the connection ends before. */
-  public byte[] exactly(int length) throws IOException {
+  private byte[] exactly(int length) throws IOException {
     byte[] bytes = in.readNBytes(length);
     if (bytes.length < length) {
       throw new EOFException("the answer ended after " + bytes.length + " of " + length + " bytes");

@@ -2,8 +2,8 @@ package dev.kvorum.kvnode.shard.replica;
 
 /**
  * Says whether a replica needs longer than a limit to commit and apply the entries that its log
- * has. It times one entry after the other: each time the last one of the log. Used on the replica
- * thread.
+ * has. It times the last entry of the log until that entry is applied, and then the entry that is
+ * the last by then. Used on the replica thread.
  */
 final class ApplyLag {
 

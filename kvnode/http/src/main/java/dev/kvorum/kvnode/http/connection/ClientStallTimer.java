@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.http.connection;
 import io.helidon.webserver.CloseConnectionException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -24,15 +23,6 @@ final class ClientStallTimer {
   /** A client is slow if it keeps its request waiting so long for {@link #ENOUGH_BYTES}. */
   private static final long SLOW_NANOS = Duration.ofMillis(500).toNanos();
 
-  /** A request may have a silent client once a single wait has lasted so long. */
-  private static final long LOOK_NANOS = Duration.ofMillis(50).toNanos();
-
-  /**
-   * A client that has taken more than the kernels buffer does read. Its kernel may have a large
-   * buffer by now, and then asks for more bytes so rarely that a steady reader would seem silent.
-   */
-  static final long READER_BYTES = 8 << 20;
-
   private static final long NONE = -1;
   private static final long GIVEN_UP = -2;
 
@@ -51,19 +41,11 @@ final class ClientStallTimer {
   private long passedBytes;
   private long waitedNanos;
 
-  /** The start of the current wait, less {@link #waitedNanos}; written before {@link #deadline}. */
-  private long waitingSinceNanos;
-
-  // These describe the current wait, and are written before the deadline.
-  private Thread thread = Thread.currentThread();
-  private long beganNanos;
-  private boolean canBeSilent;
-
   /** Of all responses; for the connection's thread. */
   private long writtenBytes;
 
-  /** When {@link #giveUpIfSilent} has last woken the connection's thread. */
-  private volatile long wokenNanos = System.nanoTime();
+  /** The start of the current wait, less {@link #waitedNanos}; written before {@link #deadline}. */
+  private long waitingSinceNanos;
 
   /**
    * How long a wait may last, above zero, in the clock's unit.
@@ -92,27 +74,26 @@ final class ClientStallTimer {
   /** The connection is idle until the client sends something. */
   void beginIdle() {
     idle = true;
-    canBeSilent = false;
     deadline.set(clock.getAsLong() + waitLimits.get().idle());
   }
 
   void begin() {
-    canBeSilent = true;
     begin(clock.getAsLong() + left);
   }
 
   /** As {@link #begin()}, for a piece of a response. */
   void beginWrite(int bytes) {
     writtenBytes += bytes;
-    canBeSilent = writtenBytes <= READER_BYTES;
-    begin(clock.getAsLong() + left);
+    begin();
+  }
+
+  long writtenBytes() {
+    return writtenBytes;
   }
 
   private void begin(long until) {
     idle = false;
-    thread = Thread.currentThread();
-    beganNanos = System.nanoTime();
-    waitingSinceNanos = beganNanos - waitedNanos;
+    waitingSinceNanos = System.nanoTime() - waitedNanos;
     deadline.set(until);
   }
 
@@ -132,7 +113,6 @@ final class ClientStallTimer {
 
   /** The node itself lets the response wait. That makes the client slow, but never stalled. */
   void beginPause() {
-    canBeSilent = false;
     begin(Long.MAX_VALUE);
   }
 
@@ -163,44 +143,6 @@ final class ClientStallTimer {
         && !idle
         && System.nanoTime() - waitingSinceNanos >= SLOW_NANOS
         && deadline.compareAndSet(until, GIVEN_UP);
-  }
-
-  long writtenBytes() {
-    return writtenBytes;
-  }
-
-  boolean mayBeSilent() {
-    return deadline.get() >= 0 && canBeSilent && System.nanoTime() - beganNanos >= LOOK_NANOS;
-  }
-
-  /**
-   * As {@link #giveUp}, for a client that has sent or taken nothing for {@link #SLOW_NANOS}.
-   *
-   * <p>A long wait alone doesn't prove that. Linux wakes a writer only when a third of the socket's
-   * buffer is free, which takes a steady reader over a second at 1 MB/s. So this method wakes the
-   * thread, which then tries its socket again. A later call gives the client up if the thread has
-   * gone back to the same wait.
-   */
-  boolean giveUpIfSilent() {
-    if (!mayBeSilent()) {
-      return false;
-    }
-    long woken = wokenNanos;
-    Thread.State state = thread.getState();
-    long until = deadline.get();
-    long now = System.nanoTime();
-    if ((state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING)
-        && until >= 0
-        && canBeSilent
-        && woken - beganNanos >= SLOW_NANOS
-        && now - woken < SLOW_NANOS) {
-      return deadline.compareAndSet(until, GIVEN_UP);
-    }
-    if (now - woken >= LOOK_NANOS) {
-      LockSupport.unpark(thread);
-      wokenNanos = now;
-    }
-    return false;
   }
 
   /** Whether the wait that expired was for a new request. */

@@ -46,7 +46,10 @@ public final class Connections implements ServerConnectionSelector {
   private final AtomicInteger resting = new AtomicInteger();
   private final TransferPace transfers =
       new TransferPace(
-          Runtime.getRuntime().availableProcessors(), CarrierThreads::queuedThreads, Clock.SYSTEM);
+          Runtime.getRuntime().availableProcessors(),
+          TransferPace.IN_LINE_MAX,
+          CarrierThreads::queuedThreads,
+          Clock.SYSTEM);
   private volatile boolean draining;
   private volatile boolean closed;
 

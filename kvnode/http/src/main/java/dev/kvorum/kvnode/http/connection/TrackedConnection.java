@@ -254,12 +254,15 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
     if (requests.hasBytesAhead()) {
       pace.beforeNext();
       restAfterLongWrite();
+    } else {
+      restedAtBytes = wait.writtenBytes(); // Small responses with pauses are no long transfer.
     }
   }
 
   /**
    * Lets other threads have the carrier if the connection has sent much ({@link TransferPace}). The
-   * caller must not hold the memory of a response, or other requests would be refused meanwhile.
+   * caller should first give back the memory of what it has sent: other requests may need it
+   * meanwhile.
    */
   public void restAfterLongWrite() {
     if (wait.writtenBytes() - restedAtBytes >= TransferPace.SLICE_BYTES) {
@@ -315,28 +318,11 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
   @Override
   public boolean cutOffIfSlow() {
     if (wait.giveUpIfSlow()) {
-      cutOff();
+      isCutOff = true;
+      owner.slowClientCutOff();
+      http.close(true);
     }
     return isCutOff;
-  }
-
-  @Override
-  public boolean mayBeSilent() {
-    return isCutOff || wait.mayBeSilent();
-  }
-
-  @Override
-  public boolean cutOffIfSilent() {
-    if (wait.giveUpIfSilent()) {
-      cutOff();
-    }
-    return isCutOff;
-  }
-
-  private void cutOff() {
-    isCutOff = true;
-    owner.slowClientCutOff();
-    http.close(true);
   }
 
   /** Helidon calls this when it stops. */

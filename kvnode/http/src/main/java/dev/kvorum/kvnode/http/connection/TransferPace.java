@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -30,7 +31,11 @@ final class TransferPace {
   /** The first in line goes on after so many rests, because other work may never end. */
   static final int RESTS_MAX = 5;
 
+  /** A transfer leaves the line after this time, so that rests don't use up its timeout. */
+  static final Duration IN_LINE_MAX = Duration.ofSeconds(1);
+
   private final int carriers;
+  private final Duration inLineMax;
   private final LongSupplier queuedThreads;
   private final Clock clock;
 
@@ -45,7 +50,8 @@ final class TransferPace {
   /**
    * @param queuedThreads the number of threads that wait for a carrier
    */
-  TransferPace(int carriers, LongSupplier queuedThreads, Clock clock) {
+  TransferPace(int carriers, Duration inLineMax, LongSupplier queuedThreads, Clock clock) {
+    this.inLineMax = inLineMax;
     this.carriers = carriers;
     this.queuedThreads = queuedThreads;
     this.clock = clock;
@@ -59,7 +65,9 @@ final class TransferPace {
 
     Line line = join(tenant);
     try {
-      line.front.acquire();
+      if (!line.front.tryAcquire(inLineMax.toNanos(), TimeUnit.NANOSECONDS)) {
+        return;
+      }
       try {
         for (int rests = 0; rests < RESTS_MAX && queuedThreads.getAsLong() > 0; rests++) {
           clock.sleepNanos(this, REST_NANOS);

@@ -72,7 +72,7 @@ final class BatchCapacity {
     LineAdmission(int linesExpected) {
       // An empty pool grants any amount, also one above its limit.
       int places = Math.min(linesExpected, linesMax);
-      sparePlaces = places > 1 && lines.tryReserve(requester, places) ? places : 0;
+      sparePlaces = places > 1 && lines.tryReserveWithinLimit(requester, places) ? places : 0;
     }
 
     /**

@@ -127,7 +127,9 @@ public final class BatchRun {
           beginLines(threads);
           awaitDue(responses);
           writeAnswers(responses, metrics);
-          TrackedConnection.current().restAfterLongWrite();
+          if (due < answers.length) {
+            TrackedConnection.current().restAfterLongWrite();
+          }
         }
         responses.end();
       }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.access.Tenant;
 import dev.kvorum.kvnode.shard.replica.Clock;
+import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -18,27 +19,27 @@ class TransferPaceTest {
   private volatile long queued;
   private volatile Runnable duringRest = () -> {};
 
+  private final Clock clock =
+      new Clock() {
+        @Override
+        public long nanos() {
+          return 0;
+        }
+
+        @Override
+        public long wallMillis() {
+          return 0;
+        }
+
+        @Override
+        public void sleepNanos(Object blocker, long nanos) {
+          rests.incrementAndGet();
+          duringRest.run();
+        }
+      };
+
   private final TransferPace pace =
-      new TransferPace(
-          CARRIERS,
-          () -> queued,
-          new Clock() {
-            @Override
-            public long nanos() {
-              return 0;
-            }
-
-            @Override
-            public long wallMillis() {
-              return 0;
-            }
-
-            @Override
-            public void sleepNanos(Object blocker, long nanos) {
-              rests.incrementAndGet();
-              duringRest.run();
-            }
-          });
+      new TransferPace(CARRIERS, Duration.ofHours(1), () -> queued, clock);
 
   @Test
   void aTransferRestsOnlyWhileOtherThreadsWaitForACarrier() {
@@ -60,6 +61,16 @@ class TransferPaceTest {
   }
 
   @Test
+  void aTransferLeavesTheLineWhenItsTimeThereIsOver() {
+    var impatient = new TransferPace(CARRIERS, Duration.ofMillis(1), () -> 100, clock);
+    duringRest = () -> impatient.rest(NOISY);
+
+    impatient.rest(NOISY);
+
+    assertEquals(TransferPace.RESTS_MAX, rests.get(), "only the first in line has rested");
+  }
+
+  @Test
   void aTransferWaitsBehindThoseOfItsOwnTenantOnly() throws InterruptedException {
     var resting = new Semaphore(0);
     var mayGoOn = new Semaphore(0);
@@ -75,11 +86,11 @@ class TransferPaceTest {
 
     pace.rest(new Tenant("quiet", "a"));
     Thread second = Thread.startVirtualThread(() -> pace.rest(NOISY));
-    while (second.isAlive() && second.getState() != Thread.State.WAITING) {
+    while (second.isAlive() && second.getState() != Thread.State.TIMED_WAITING) {
       Thread.yield();
     }
 
-    assertEquals(Thread.State.WAITING, second.getState());
+    assertEquals(Thread.State.TIMED_WAITING, second.getState());
     mayGoOn.release();
     first.join();
     second.join();

@@ -74,7 +74,7 @@ public enum Limit {
   SNAPSHOT_PAUSES(
       17,
       "A snapshot pauses the writes of its keyspace, and the pauses have used up their share of the time, or a shard is too far behind with its writes.",
-      "Take fewer snapshots, give the request a longer timeout, or scan without a snapshot."),
+      "Take fewer snapshots, write less at a time, give the request a longer timeout, or scan without a snapshot."),
   SNAPSHOT_READ(
       18,
       "A node could not read its part of the snapshot or backup, for lack of time or memory, or because of its disk.",

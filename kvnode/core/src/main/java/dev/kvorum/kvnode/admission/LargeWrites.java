@@ -25,6 +25,12 @@ final class LargeWrites implements WriteStage {
   private static final int SMALL_BYTES = 16 << 10;
   private static final int BYTES_MAX = 4 << 20;
 
+  /**
+   * While the processors are overloaded, more writes at a time don't raise the throughput. They
+   * only lengthen the queues in which a small write waits behind them, on each node.
+   */
+  private static final int BYTES_MAX_IF_THROTTLING = 2 << 20;
+
   /** So many writes with touches go uncounted, which saves most renewals of leases a read. */
   private static final int UNMEASURED_MAX = 2;
 
@@ -73,6 +79,7 @@ final class LargeWrites implements WriteStage {
     if (bytes <= SMALL_BYTES) {
       return next.apply(write);
     }
+    pool.limitTo(sharing.isThrottling() ? BYTES_MAX_IF_THROTTLING : BYTES_MAX);
     FairPool.Turn turn = pool.enqueue(Requester.current(), bytes);
     try (turn) {
       if (!turn.await(write.waitUntilNanos())) {

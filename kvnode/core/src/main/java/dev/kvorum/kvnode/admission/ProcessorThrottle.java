@@ -107,11 +107,13 @@ public final class ProcessorThrottle {
       endPeriod(ofReports);
       long delayNanos;
       do {
+        sharing.setThrottling(ofKeys.values().stream().anyMatch(UserLoad::isThrottled));
         delayNanos = SchedulerDelay.measureNanos();
       } while (rate.adjust(endPeriod(ofKeys), endPeriod(ofReports), delayNanos));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
+      sharing.setThrottling(false);
       isAdjusting.set(false);
     }
   }

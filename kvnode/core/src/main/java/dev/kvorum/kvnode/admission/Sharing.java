@@ -15,6 +15,7 @@ public final class Sharing {
   private volatile @Nullable String firstUser;
   private volatile boolean hasSecondUser;
   private volatile boolean wasShared;
+  private volatile boolean isThrottling;
 
   /** Only the thread that ends the periods uses this time. */
   private long periodStartNanos;
@@ -25,6 +26,15 @@ public final class Sharing {
 
   boolean isShared() {
     return hasSecondUser || wasShared;
+  }
+
+  /** Whether the {@link ProcessorThrottle} limits a user of keys now. */
+  boolean isThrottling() {
+    return isThrottling;
+  }
+
+  void setThrottling(boolean value) {
+    isThrottling = value;
   }
 
   /** The node's own work counts as no user, and all anonymous clients count as one user. */

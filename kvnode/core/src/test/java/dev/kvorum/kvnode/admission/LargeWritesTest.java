@@ -62,6 +62,16 @@ class LargeWritesTest {
   }
 
   @Test
+  void halfAsManyAreUnderWayWhileAUserIsThrottled() {
+    sharing.setThrottling(true);
+    assertTrue(beside(LARGEST, 2, () -> true));
+    assertFalse(beside(LARGEST, 3, () -> true));
+
+    sharing.setThrottling(false);
+    assertTrue(beside(LARGEST, 4, () -> true));
+  }
+
+  @Test
   void aTouchCountsWithTheValueThatItRewrites() {
     sharing.noteUse("one");
     sharing.noteUse("other");

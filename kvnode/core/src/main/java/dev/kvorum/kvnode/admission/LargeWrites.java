@@ -10,9 +10,11 @@ import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
@@ -31,7 +33,10 @@ final class LargeWrites implements WriteStage {
    */
   private static final int BYTES_MAX_IF_THROTTLING = 2 << 20;
 
-  /** So many writes with touches go uncounted, which saves most renewals of leases a read. */
+  /**
+   * So many writes with touches may be under way uncounted. Leases are usually renewed one at a
+   * time, and then need no read of their values.
+   */
   private static final int UNMEASURED_MAX = 2;
 
   private final Sharing sharing;
@@ -39,7 +44,10 @@ final class LargeWrites implements WriteStage {
   private final Semaphore unmeasured = new Semaphore(UNMEASURED_MAX);
   private final FairPool pool;
   private final Clock clock;
-  private final Map<FairPool.Turn, Long> beganNanos = new ConcurrentHashMap<>();
+
+  /** The oldest write comes first. */
+  private final Map<FairPool.Turn, Long> beganNanos =
+      Collections.synchronizedMap(new LinkedHashMap<>());
 
   LargeWrites(Sharing sharing, RewrittenValues rewritten, HeapBudget heap, Clock clock) {
     this.rewritten = rewritten;
@@ -62,19 +70,19 @@ final class LargeWrites implements WriteStage {
   public List<Outcome.OfWrite> admit(Write write, Function<Write, List<Outcome.OfWrite>> next) {
     int bytes = valueBytes(write.command());
     if (!RewrittenValues.hasTouch(write.command())) {
-      return admit(write, bytes, next);
+      return admitBytes(write, bytes, next);
     }
     if (!unmeasured.tryAcquire()) {
-      return admit(write, bytes + rewritten.bytes(write), next);
+      return admitBytes(write, bytes + rewritten.bytes(write), next);
     }
     try {
-      return admit(write, bytes, next);
+      return admitBytes(write, bytes, next);
     } finally {
       unmeasured.release();
     }
   }
 
-  private List<Outcome.OfWrite> admit(
+  private List<Outcome.OfWrite> admitBytes(
       Write write, int bytes, Function<Write, List<Outcome.OfWrite>> next) {
     if (bytes <= SMALL_BYTES) {
       return next.apply(write);
@@ -94,12 +102,14 @@ final class LargeWrites implements WriteStage {
 
   /** A write that is stuck no longer counts: it must not keep the writes of other shards out. */
   void tick(long nowNanos) {
+    List<FairPool.Turn> stuck = new ArrayList<>();
     beganNanos.forEach(
         (turn, began) -> {
           if (nowNanos - began >= ShardWrites.STUCK_NANOS) {
-            turn.close();
+            stuck.add(turn);
           }
         });
+    stuck.forEach(FairPool.Turn::close);
   }
 
   private static int valueBytes(Command command) {

@@ -173,7 +173,9 @@ final class ReplicatedShare {
   final class Part {
     private final long shard;
     private final Deque<Reservation> reservations = new ArrayDeque<>();
-    private long reservedBytes;
+
+    /** Only this replica's thread changes it. */
+    private volatile long reservedBytes;
 
     /** Held and reserved. */
     private volatile long bytes;
@@ -188,7 +190,7 @@ final class ReplicatedShare {
       if (addedBytes == 0 || needed <= account.freeBytes()) {
         return Verdict.FITS;
       }
-      return needed <= budget.freeBytesAtRest(share)
+      return needed <= budget.freeBytesAtRest(share) + bytesThatMayReturn()
           ? Verdict.BUSY
           : full("this node", account.limitBytes());
     }
@@ -199,15 +201,32 @@ final class ReplicatedShare {
       if (addedBytes == 0 || here == Verdict.FULL) {
         return here;
       }
+      Verdict verdict = here;
       for (Placement place : placements()) {
         PeerRoom room = peers.get(place.node());
-        if (room != null
-            && place.standing() != IntendedRole.LEAVING
-            && !fits(addedBytes, room.freeBytes() - growthSince(room))) {
-          return full("node %016x".formatted(place.node()), room.limitBytes());
+        if (room == null || place.standing() == IntendedRole.LEAVING) {
+          continue;
+        }
+        long freeBytes = room.freeBytes() - growthSince(room);
+        if (!fits(addedBytes, freeBytes)) {
+          if (!fits(addedBytes, freeBytes + bytesThatMayReturn())) {
+            return full("node %016x".formatted(place.node()), room.limitBytes());
+          }
+          verdict = Verdict.BUSY;
         }
       }
-      return here;
+      return verdict;
+    }
+
+    /**
+     * A put reserves its whole value, but needs no more room if it replaces a value of that size.
+     * So the keys may have plenty of room once the puts under way are applied. Records for retries
+     * keep all that they have reserved.
+     */
+    private long bytesThatMayReturn() {
+      return share == HeapShare.MEMORY_ENGINE
+          ? parts.stream().mapToLong(part -> part.reservedBytes).sum()
+          : 0;
     }
 
     private boolean fits(long addedBytes, long freeBytes) {
@@ -235,7 +254,7 @@ final class ReplicatedShare {
     void reserve(long index, long addedBytes) {
       if (addedBytes > 0) {
         reservations.add(new Reservation(index, addedBytes));
-        reservedBytes += addedBytes;
+        reservedBytes = reservedBytes + addedBytes;
         count(bytes + addedBytes);
       }
     }
@@ -247,7 +266,7 @@ final class ReplicatedShare {
     /** Counts what the replica holds, and ends the reservations up to an index. */
     void update(long heldBytes, long index) {
       while (!reservations.isEmpty() && reservations.getFirst().index() <= index) {
-        reservedBytes -= reservations.removeFirst().bytes();
+        reservedBytes = reservedBytes - reservations.removeFirst().bytes();
       }
       count(heldBytes + reservedBytes);
     }

@@ -20,6 +20,7 @@ import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.checkers.WriterHistory;
@@ -140,6 +141,31 @@ class HeapRulesTest {
     long before = cluster.now();
     assertEquals(new Outcome.Unknown(), write(cluster.node(0), "cache", put("more", VALUE)));
     assertTrue(cluster.now() - before < Duration.ofSeconds(1).toNanos());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void putsThatOnlyReplaceAValueNeverFindTheMemoryFull(boolean isLeaderSmall) {
+    start(EngineKind.MEMORY, 1);
+    restartWith(cluster.node(isLeaderSmall ? 0 : 2), SMALL);
+    cluster.transferLeadership(cluster.node(0));
+    cluster.pass(1_000);
+
+    List<List<Outcome.OfWrite>> answers = new ArrayList<>();
+    for (int i = 0; i < 120; i++) {
+      answers.add(
+          cluster.begin(
+              cluster.node(0), (store, until) -> store.write("default", put("k", VALUE), until)));
+    }
+    cluster.pass(1_000);
+
+    assertEquals(
+        List.of(new Outcome.Busy(Limit.BORROWED_MEMORY)),
+        answers.stream()
+            .map(List::getFirst)
+            .filter(Outcome.Refusal.class::isInstance)
+            .distinct()
+            .toList());
   }
 
   @Test

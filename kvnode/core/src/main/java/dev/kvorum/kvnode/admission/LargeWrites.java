@@ -28,10 +28,10 @@ final class LargeWrites implements WriteStage {
   private static final int BYTES_MAX = 4 << 20;
 
   /**
-   * While the processors are overloaded, more writes at a time don't raise the throughput. They
-   * only lengthen the queues in which a small write waits behind them, on each node.
+   * More writes at a time raise a heavy user's throughput only a little. They lengthen the queues
+   * of the replicas and disks, in which a light user's requests wait behind them.
    */
-  private static final int BYTES_MAX_IF_THROTTLING = 2 << 20;
+  private static final int BYTES_MAX_IF_UNEVEN = 1 << 20;
 
   /**
    * So many writes with touches may be under way uncounted. Leases are usually renewed one at a
@@ -87,7 +87,7 @@ final class LargeWrites implements WriteStage {
     if (bytes <= SMALL_BYTES) {
       return next.apply(write);
     }
-    pool.limitTo(sharing.isThrottling() ? BYTES_MAX_IF_THROTTLING : BYTES_MAX);
+    pool.limitTo(sharing.isUneven() ? BYTES_MAX_IF_UNEVEN : BYTES_MAX);
     FairPool.Turn turn = pool.enqueue(Requester.current(), bytes);
     try (turn) {
       if (!turn.await(write.waitUntilNanos())) {

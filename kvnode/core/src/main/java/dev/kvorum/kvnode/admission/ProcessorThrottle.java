@@ -105,15 +105,16 @@ public final class ProcessorThrottle {
       var rate = new ThrottleRate();
       endPeriod(ofKeys);
       endPeriod(ofReports);
-      long delayNanos;
+      boolean isUneven;
       do {
-        sharing.setThrottling(ofKeys.values().stream().anyMatch(UserLoad::isThrottled));
-        delayNanos = SchedulerDelay.measureNanos();
-      } while (rate.adjust(endPeriod(ofKeys), endPeriod(ofReports), delayNanos));
+        long delayNanos = SchedulerDelay.measureNanos();
+        isUneven = rate.adjust(endPeriod(ofKeys), endPeriod(ofReports), delayNanos);
+        sharing.setUneven(isUneven);
+      } while (isUneven);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      sharing.setThrottling(false);
+      sharing.setUneven(false);
       isAdjusting.set(false);
     }
   }

@@ -15,7 +15,7 @@ public final class Sharing {
   private volatile @Nullable String firstUser;
   private volatile boolean hasSecondUser;
   private volatile boolean wasShared;
-  private volatile boolean isThrottling;
+  private volatile boolean isUneven;
 
   /** Only the thread that ends the periods uses this time. */
   private long periodStartNanos;
@@ -28,13 +28,13 @@ public final class Sharing {
     return hasSecondUser || wasShared;
   }
 
-  /** Whether the {@link ProcessorThrottle} limits a user of keys now. */
-  boolean isThrottling() {
-    return isThrottling;
+  /** Whether the {@link ProcessorThrottle} sees a heavy user beside a light one now. */
+  boolean isUneven() {
+    return isUneven;
   }
 
-  void setThrottling(boolean value) {
-    isThrottling = value;
+  void setUneven(boolean value) {
+    isUneven = value;
   }
 
   /** The node's own work counts as no user, and all anonymous clients count as one user. */

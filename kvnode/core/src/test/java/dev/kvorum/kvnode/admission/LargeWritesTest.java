@@ -62,12 +62,12 @@ class LargeWritesTest {
   }
 
   @Test
-  void halfAsManyAreUnderWayWhileAUserIsThrottled() {
-    sharing.setThrottling(true);
-    assertTrue(beside(LARGEST, 2, () -> true));
-    assertFalse(beside(LARGEST, 3, () -> true));
+  void oneIsUnderWayAtATimeWhileAHeavyUserIsBesideALightOne() {
+    sharing.setUneven(true);
+    assertTrue(beside(LARGEST, 1, () -> true));
+    assertFalse(beside(LARGEST, 2, () -> true));
 
-    sharing.setThrottling(false);
+    sharing.setUneven(false);
     assertTrue(beside(LARGEST, 4, () -> true));
   }
 

@@ -73,7 +73,8 @@ public final class HttpServers implements AutoCloseable {
     Listener.Resources forClients = services.clientResources();
     // With an overdraft of their own the admin ports answer whatever clients hold.
     var forAdmins =
-        Listener.Resources.of(options, RequestMemory::new).with(new AdminKeyRequests(forClients));
+        Listener.Resources.of(options, RequestMemory::new, forClients.usage())
+            .with(new AdminKeyRequests(forClients));
     CrossSiteFilter ofClients = CrossSiteFilter.ofClients(options.sites(), services.audit());
     var client =
         new ListenAddress("client", options.host(), options.clientPort(), Optional.empty());

@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.http.common.Service;
 import dev.kvorum.kvnode.http.connection.ClientSocket;
 import dev.kvorum.kvnode.http.connection.Connections;
 import dev.kvorum.kvnode.http.metrics.Metrics;
+import dev.kvorum.kvnode.http.usage.NodeUsage;
 import io.helidon.common.socket.HelidonSocket;
 import io.helidon.common.socket.SocketOptions;
 import io.helidon.webserver.ErrorHandling;
@@ -69,14 +70,19 @@ final class Listener {
    * @param keys the separate limits of {@code /kv}; empty for a client port
    */
   record Resources(
-      HttpLimits limits, HeapBudget heap, RequestMemory memory, Optional<AdminKeyRequests> keys) {
-    static Resources of(HttpOptions options, Function<HeapBudget, RequestMemory> memory) {
+      HttpLimits limits,
+      HeapBudget heap,
+      RequestMemory memory,
+      NodeUsage usage,
+      Optional<AdminKeyRequests> keys) {
+    static Resources of(
+        HttpOptions options, Function<HeapBudget, RequestMemory> memory, NodeUsage usage) {
       return new Resources(
-          options.limits(), options.heap(), memory.apply(options.heap()), Optional.empty());
+          options.limits(), options.heap(), memory.apply(options.heap()), usage, Optional.empty());
     }
 
     Resources with(AdminKeyRequests adminKeys) {
-      return new Resources(limits, heap, memory, Optional.of(adminKeys));
+      return new Resources(limits, heap, memory, usage, Optional.of(adminKeys));
     }
 
     /** A new phase for responses. */
@@ -106,7 +112,8 @@ final class Listener {
             limits.timeouts(),
             listenAddress.tls().orElse(ClientSocket.Plain::new),
             memory,
-            metrics.refusals());
+            metrics.refusals(),
+            resources.usage()::addRefusedConnection);
     var httpRequestHandler = new HttpRequestHandler(guard, service, metrics, resources);
     var server =
         WebServer.builder()

@@ -85,9 +85,9 @@ final class PortServices {
             security.certificates(),
             () -> Instant.ofEpochMilli(cluster.credentialsMillis()));
     gate = new Gate(security.access(), authenticator, audit, metrics);
-    clientResources = Listener.Resources.of(options, RequestMemory::ofClients);
     Clock clock = cluster.overview().clock();
     var usage = new NodeUsage(clock, cluster::state, options.heap()::holdings);
+    clientResources = Listener.Resources.of(options, RequestMemory::ofClients, usage);
     var throttle = new ProcessorThrottle(options.sharing());
     metrics.watchUsers(usage::totals, throttle::throttledUsers);
     writeLog = new WriteLog(options.tracing().writeLog(), clock, metrics::writeLogDropped);

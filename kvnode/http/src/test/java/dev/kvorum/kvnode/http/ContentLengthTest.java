@@ -10,10 +10,13 @@ import dev.kvorum.kvnode.http.auth.CrossSiteFilter;
 import dev.kvorum.kvnode.http.common.AuditLog;
 import dev.kvorum.kvnode.http.common.HttpOptions;
 import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.http.usage.NodeUsage;
+import dev.kvorum.kvnode.shard.replica.Clock;
 import io.helidon.http.Status;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,7 +69,10 @@ class ContentLengthTest {
               new Listener.ListenAddress("test", "127.0.0.1", 0, Optional.empty()),
               CrossSiteFilter.ofClients(AllowedSites.DEFAULT, new AuditLog()),
               _ -> stream,
-              Listener.Resources.of(HttpOptions.onAnyPort(), RequestMemory::ofClients),
+              Listener.Resources.of(
+                  HttpOptions.onAnyPort(),
+                  RequestMemory::ofClients,
+                  new NodeUsage(Clock.SYSTEM, Optional::empty, Map::of)),
               servers.metrics);
       try (var connection = new RawConnection(listener.port())) {
         for (int i = 0; i < 2; i++) {

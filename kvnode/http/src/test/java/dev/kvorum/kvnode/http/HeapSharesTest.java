@@ -4,12 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.client.admin.AdminJson;
+import dev.kvorum.client.admin.TopInfo;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpOptions;
+import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
@@ -17,6 +20,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -87,6 +91,15 @@ class HeapSharesTest {
     assertRefused("connections", lasting.exchange(TestServers.versioned(cookies), new byte[0]));
     account.release(account.limitBytes());
     assertFalse(servers.client("GET /kv/default/a").closes());
+    assertEquals(
+        List.of(Map.of("connections", 1L)),
+        AdminJson.read(Json.parse(servers.admin("GET /admin/top").body()), TopInfo.class)
+            .users()
+            .stream()
+            .filter(row -> row.name().equals("(unknown)"))
+            .map(TopInfo.Row::refusalsByLimit)
+            .toList(),
+        "kv top shows the connection whose user was not known yet");
   }
 
   @Test

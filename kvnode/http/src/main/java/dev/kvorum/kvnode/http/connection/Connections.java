@@ -35,6 +35,7 @@ public final class Connections implements ServerConnectionSelector {
 
   private final ConnectionMemory memory;
   private final RefusedRequests refusals;
+  private final Runnable onRefused;
   private final ServerConnectionSelector http1 = http1();
   private final HttpLimits.Timeouts timeouts;
   private final Function<HelidonSocket, ClientSocket> sockets;
@@ -67,7 +68,9 @@ public final class Connections implements ServerConnectionSelector {
       HttpLimits.Timeouts timeouts,
       Function<HelidonSocket, ClientSocket> sockets,
       ConnectionMemory memory,
-      RefusedRequests refusals) {
+      RefusedRequests refusals,
+      Runnable onRefused) {
+    this.onRefused = onRefused;
     this.memory = memory;
     this.refusals = refusals;
     this.sockets = sockets;
@@ -93,6 +96,7 @@ public final class Connections implements ServerConnectionSelector {
   private void refuse(ConnectionContext context, ClientSocket socket) {
     Problem problem = Problem.busy(Limit.CONNECTIONS);
     refusals.add(problem, "port " + context.localPeer().port(), context.remotePeer().address());
+    onRefused.run();
     socket.refuse(problem);
   }
 

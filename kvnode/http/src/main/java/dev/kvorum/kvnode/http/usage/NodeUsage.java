@@ -23,6 +23,9 @@ public final class NodeUsage {
   /** For all keyspaces that don't exist: clients make up any number, and one may be a key. */
   static final String UNKNOWN_KEYSPACE = "(unknown)";
 
+  /** For connections that are refused before a request has named its user. */
+  private static final String UNKNOWN_USER = "(unknown)";
+
   private static final int PERIODS = 6;
   private static final long PERIOD_MILLIS = 10_000;
 
@@ -70,6 +73,13 @@ public final class NodeUsage {
     Period period = current();
     period.users().addRefusal(tenant.user(), limit);
     period.keyspaces().addRefusal(tenant.keyspace(), limit);
+  }
+
+  /** Counts a connection for which the node had no room as one refused request. */
+  public void addRefusedConnection() {
+    UsageTable users = current().users();
+    users.add(UNKNOWN_USER, new Counts(1, 0, 1));
+    users.addRefusal(UNKNOWN_USER, Limit.CONNECTIONS);
   }
 
   /** The busiest keys of the current period. */

@@ -3,8 +3,10 @@ package dev.kvorum.kvnode.http.connection;
 import io.helidon.webserver.CloseConnectionException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Times how long a connection's thread waits for its client to send or to take bytes. The watcher
@@ -31,6 +33,9 @@ final class ClientStallTimer {
 
   /** When the current wait expires, or one of the above. */
   private final AtomicLong deadline = new AtomicLong(NONE);
+
+  /** The thread that waits for the client to take a piece of a response, if there is one. */
+  private volatile @Nullable Thread writer;
 
   /** Whether the last wait was for a request; written before {@link #deadline}. */
   private boolean idle;
@@ -84,7 +89,17 @@ final class ClientStallTimer {
   /** As {@link #begin()}, for a piece of a response. */
   void beginWrite(int bytes) {
     writtenBytes += bytes;
+    writer = Thread.currentThread();
     begin();
+  }
+
+  /**
+   * Lets a write that waits try again. Linux reports room in a socket only when a third of its
+   * buffer is free, which may be over a megabyte. A client that reads slowly but steadily would
+   * therefore look stalled. A write that tries again fills any room.
+   */
+  void retryWrite() {
+    LockSupport.unpark(writer);
   }
 
   long writtenBytes() {
@@ -123,6 +138,7 @@ final class ClientStallTimer {
   }
 
   private long endWait() {
+    writer = null;
     long until = deadline.getAndSet(NONE);
     if (until == GIVEN_UP) {
       throw new CloseConnectionException("the client stalled for too long");

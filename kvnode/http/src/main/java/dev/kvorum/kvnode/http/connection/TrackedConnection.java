@@ -308,6 +308,7 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
    */
   boolean closeIfStalled() {
     if (!wait.giveUp()) {
+      wait.retryWrite();
       return false;
     }
     boolean stalled = !wait.wasIdle();

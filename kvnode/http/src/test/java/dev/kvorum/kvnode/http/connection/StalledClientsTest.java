@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -124,6 +125,29 @@ class StalledClientsTest {
       byte[] large = new byte[LARGE_BYTES];
       servers.store.rows.put(RawConnection.latin1("a"), new FakeStore.Row(large, 1));
       stall(servers, "GET /kv/default/a HTTP/1.1\r\nHost: a\r\n\r\n");
+    }
+  }
+
+  /** The client needs far longer than the limit for a third of the socket's buffer. */
+  @Test
+  void aClientThatReadsSlowlyButSteadilyGetsItsWholeAnswer() throws Exception {
+    Duration limit = Duration.ofSeconds(4);
+    int lineBytes = 8 << 10;
+    int linesWithinLimit = 5 * ClientStallTimer.ENOUGH_BYTES / 2 / lineBytes;
+    String line = "x".repeat(lineBytes - 2);
+    try (var servers = new TestServers(limits(Duration.ofMinutes(5), limit));
+        var client = servers.connect()) {
+      byte[] large = RawConnection.latin1((line + "\r\n").repeat(LARGE_BYTES / lineBytes));
+      servers.store.rows.put(RawConnection.latin1("a"), new FakeStore.Row(large, 1));
+      client.send(RawConnection.latin1("GET /kv/default/a HTTP/1.1\r\nHost: a\r\n\r\n"));
+      while (!client.line().isEmpty()) {}
+
+      long began = System.nanoTime();
+      for (int i = 0; i < LARGE_BYTES / lineBytes; i++) {
+        long due = began + limit.toNanos() * Math.min(i, 2 * linesWithinLimit) / linesWithinLimit;
+        TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+        assertEquals(line, client.line());
+      }
     }
   }
 

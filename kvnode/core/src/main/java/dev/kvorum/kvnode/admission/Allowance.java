@@ -23,11 +23,15 @@ public final class Allowance {
   private final TokenBucket requests;
   private final TokenBucket bytes;
 
+  /** The requests of lock holders that may pass while the user is beyond its limits. */
+  private final TokenBucket holdersReserve;
+
   public Allowance(RateLimits limits, Clock clock) {
     this.limits = limits;
     this.clock = clock;
     requests = new TokenBucket(limits.requestsPerSecond(), clock.nanos());
     bytes = new TokenBucket(limits.bytesPerSecond(), clock.nanos());
+    holdersReserve = new TokenBucket(Math.ceilDiv(limits.requestsPerSecond(), 2), clock.nanos());
   }
 
   RateLimits limits() {
@@ -51,6 +55,21 @@ public final class Allowance {
         forRequests >= forBytes
             ? new Exceeded(Limit.USER_REQUEST_RATE, limits.requestsPerSecond(), forRequests)
             : new Exceeded(Limit.USER_BYTE_RATE, limits.bytesPerSecond(), forBytes));
+  }
+
+  /**
+   * Takes a request that renews or frees a lock, although {@link #admit} has refused it. Otherwise
+   * the user's other requests, even those that wait for this lock, would cost the holder its lock.
+   * Such requests may take half of the limit. They count as all others do, so they don't raise it.
+   */
+  public synchronized boolean tryAdmitHolder() {
+    long now = clock.nanos();
+    if (holdersReserve.secondsToWait(now) > 0) {
+      return false;
+    }
+    holdersReserve.take(1, now);
+    requests.take(1, now);
+    return true;
   }
 
   public synchronized void take(long moreRequests, long moreBytes) {

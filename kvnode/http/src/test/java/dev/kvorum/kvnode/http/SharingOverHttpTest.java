@@ -186,6 +186,29 @@ class SharingOverHttpTest {
   }
 
   @Test
+  void theHolderOfALockHasHalfOfTheLimitWhateverElseItsUserSends() throws IOException {
+    String renewal = "PATCH /kv/default/lock?ttl=10s\r\nIf-Match: \"1\"";
+    String release = "DELETE /kv/default/lock\r\nIf-Match: \"1\"";
+    limit("{\"requestsPerSecond\":4}");
+    for (int second = 0; second < 3; second++) {
+      assertEquals(second == 0 ? 4 : 2, admitted("GET /kv/default/lock"));
+      assertEquals(0, admitted("PATCH /kv/default/lock?ttl=10s"));
+      assertEquals(0, admitted("PUT /kv/default/lock\r\nIf-Match: \"1\""));
+      assertEquals(2, admitted(second == 1 ? release : renewal));
+      clock.passMillis(1000);
+    }
+  }
+
+  /** How many requests the user can send before one is beyond its limit. */
+  private int admitted(String head) throws IOException {
+    int count = 0;
+    while (send(shop, head, "").status() != 429) {
+      count++;
+    }
+    return count;
+  }
+
+  @Test
   void largeBodiesPassInBothDirectionsAndArePaidForAfterwards() throws IOException {
     limit("{\"bytesPerSecond\":1000}");
     String value = "x".repeat(0x1000);

@@ -83,7 +83,7 @@ public final class RequestUsage {
   public HttpResponse answer(Supplier<HttpResponse> service) {
     long declared = declaredBytes();
     Optional<HttpResponse> refusal =
-        allowance().flatMap(allowance -> allowance.admit(declared)).map(this::rateLimited);
+        allowance().flatMap(allowance -> exceeded(allowance, declared)).map(this::rateLimited);
     UserLoad load = load();
     HttpResponse response;
     if (refusal.isPresent()) {
@@ -217,6 +217,19 @@ public final class RequestUsage {
   private HttpResponse throttled(long declaredBytes) {
     allowance().ifPresent(allowance -> allowance.take(-1, -declaredBytes));
     return Problems.busy(Limit.PROCESSOR_TIME);
+  }
+
+  private Optional<Allowance.Exceeded> exceeded(Allowance allowance, long declaredBytes) {
+    return allowance
+        .admit(declaredBytes)
+        .filter(_ -> !(declaredBytes == 0 && mayBeOfLockHolder() && allowance.tryAdmitHolder()));
+  }
+
+  /** A holder renews its lock with a PATCH and frees it with a DELETE, both for one version. */
+  private boolean mayBeOfLockHolder() {
+    String method = request.prologue().method().text();
+    return (method.equals("PATCH") || method.equals("DELETE"))
+        && request.headers().contains(HeaderNames.IF_MATCH);
   }
 
   private HttpResponse rateLimited(Allowance.Exceeded exceeded) {

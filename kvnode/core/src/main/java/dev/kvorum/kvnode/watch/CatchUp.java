@@ -39,10 +39,10 @@ final class CatchUp {
     clock = keyspace.context().clock();
   }
 
-  /** Tells all keys that are there. The cursor was taken before (safety rule A14). */
-  void list() throws IOException {
+  /** Tells the existing keys of a range. The cursor was taken before (safety rule A14). */
+  void list(KeyRange unlisted) throws IOException {
     output.beginList();
-    Optional<KeyRange> rest = Optional.of(keys);
+    Optional<KeyRange> rest = Optional.of(unlisted).filter(range -> !range.isEmpty());
     while (rest.isPresent() && output.goesOn()) {
       rest = listPage(rest.get());
     }
@@ -50,6 +50,7 @@ final class CatchUp {
       long begun = clock.nanos();
       WatchedKeyspace.Probe present = watches.present(keyspace);
       if (present.result() instanceof ChangesResult.Page) {
+        silentNanos = 0;
         output.endList(present.cursor());
         return;
       }
@@ -77,7 +78,7 @@ final class CatchUp {
       turn.shrinkTo(WatchMemory.bytesOf(puts) + ENCODER_BYTES);
       silentNanos = 0;
       if (isServed()) {
-        output.tellKeys(puts);
+        output.tellKeys(puts, page.more());
       }
       return page.more();
     }

@@ -42,6 +42,9 @@ public final class ChangeStream implements AutoCloseable {
   /** Whether any moment before the client's first event will do as the start. */
   private boolean startsNow;
 
+  /** The keys that are listed before the first change; empty if the watch lists none. */
+  private Optional<KeyRange> unlisted = Optional.empty();
+
   ChangeStream(
       Watches watches,
       WatchedKeyspace keyspace,
@@ -65,6 +68,20 @@ public final class ChangeStream implements AutoCloseable {
     start = present.cursor();
     startsNow = true;
     return present.result();
+  }
+
+  /** Begins with a list of all existing keys; otherwise as {@link #beginNow}. */
+  public ChangesResult beginWithList() {
+    ChangesResult begun = beginNow();
+    startsNow = false;
+    unlisted = Optional.of(keys);
+    return begun;
+  }
+
+  /** Goes on with a list that was broken off; otherwise as {@link #beginNow}. */
+  public ChangesResult resumeList(ListCursor from) {
+    unlisted = Optional.of(from.restOf(keys));
+    return beginAfter(from.changes());
   }
 
   /** Goes on after a cursor; otherwise as {@link #beginNow}. */
@@ -106,28 +123,18 @@ public final class ChangeStream implements AutoCloseable {
     }
   }
 
-  /** Passes changes on until the stream is over, the history is gone, or the client is. */
+  /**
+   * Lists the keys if the stream has begun so. Then it passes changes on until the stream is over,
+   * the history is gone, or the client is.
+   */
   public void run(WatchClient client) throws IOException {
-    follow(outputTo(client));
-  }
-
-  /** Tells the client of all keys that are there, and goes on as {@link #run}. */
-  public void listAndRun(WatchClient client) throws IOException {
-    startsNow = false;
-    WatchOutput output = outputTo(client);
-    new CatchUp(watches, keyspace, keys, output).list();
-    follow(output);
-  }
-
-  private WatchOutput outputTo(WatchClient client) {
     var output =
         new WatchOutput(client, keyspace.context().clock(), isOver, Objects.requireNonNull(start));
     start = null;
-    return output;
-  }
-
-  private void follow(WatchOutput output) throws IOException {
     var catchUp = new CatchUp(watches, keyspace, keys, output);
+    if (unlisted.isPresent()) {
+      catchUp.list(unlisted.get());
+    }
     while (!output.isOver()) {
       // A new feed skips this watch's backlog, which would hold up all later watches.
       try (var subscription = watches.subscribe(keyspace, prefix, output.cursor().atSeen())) {

@@ -18,6 +18,14 @@ public interface WatchClient {
     change(change, cursor);
   }
 
+  /**
+   * Tells an existing key after which a broken list can go on. A client that doesn't resume lists
+   * takes it as any other key.
+   */
+  default void keyWithCursor(KeyChange key, ListCursor after) throws IOException {
+    change(key, Optional.empty());
+  }
+
   /** All keys that were there when the watch began are told; changes follow. */
   void listed(WatchCursor cursor) throws IOException;
 

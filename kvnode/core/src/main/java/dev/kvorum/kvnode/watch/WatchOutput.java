@@ -21,7 +21,7 @@ final class WatchOutput {
   private final BooleanSupplier isOver;
   private WatchCursor cursor;
 
-  /** A client gets no cursor before it has all keys. */
+  /** A client gets no {@link WatchCursor} before it has all keys. */
   private boolean isListing;
 
   /** Whether the cursor is that of the feed, so that all of the feed's changes are new. */
@@ -80,9 +80,16 @@ final class WatchOutput {
     isListing = true;
   }
 
-  void tellKeys(List<KeyChange> keys) throws IOException {
-    for (KeyChange key : keys) {
-      client.change(key, Optional.empty());
+  /**
+   * @param rest the keys that the list has not reached; empty after its last page
+   */
+  void tellKeys(List<KeyChange> keys, Optional<KeyRange> rest) throws IOException {
+    for (int i = 0; i < keys.size(); i++) {
+      if (i == keys.size() - 1 && rest.isPresent()) {
+        client.keyWithCursor(keys.get(i), new ListCursor(cursor, rest.get().start()));
+      } else {
+        client.change(keys.get(i), Optional.empty());
+      }
       isFlushed = false;
     }
     flush();

@@ -1,13 +1,16 @@
 package dev.kvorum.kvnode.watch;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -36,18 +39,33 @@ class WatchCursorTest {
 
   @Test
   void aChangedOrCutTextIsNone() {
-    String text = cursor(1_000_000, 2).text();
+    assertChangedOrCutTextsAreNone(cursor(1_000_000, 2).text(), WatchCursor::parse);
+  }
+
+  @Test
+  void aListCursorKeepsItsKeyAndIsNoCursorOfChanges() {
+    byte[] key = {'a', 0, -1, '.', 0};
+    String text = new ListCursor(cursor(1_000_000, 2), key).text();
+    ListCursor parsed = ListCursor.parse(text).orElseThrow();
+    assertEquals(cursor(1_000_000, 2), parsed.changes());
+    assertArrayEquals(key, parsed.restOf(KeyRange.ALL).start());
+    assertEquals(Optional.empty(), WatchCursor.parse(text));
+    assertChangedOrCutTextsAreNone(text, ListCursor::parse);
+  }
+
+  private static void assertChangedOrCutTextsAreNone(
+      String text, Function<String, Optional<?>> parse) {
     for (int end = 0; end < text.length(); end++) {
-      assertEquals(Optional.empty(), WatchCursor.parse(text.substring(0, end)));
+      assertEquals(Optional.empty(), parse.apply(text.substring(0, end)));
     }
     var random = new SplittableRandom(1);
     for (int i = 0; i < 2_000; i++) {
       var changed = new StringBuilder(text);
-      int at = random.nextInt(text.length() - 1); // the last character has unused bits
+      int at = random.nextInt(text.length() - 1); // a part's last character has unused bits
       char other = "AZaz09-_ é".charAt(random.nextInt(10));
-      if (text.charAt(at) != other) {
+      if (text.charAt(at) != other && text.charAt(at + 1) != '.') {
         changed.setCharAt(at, other);
-        assertEquals(Optional.empty(), WatchCursor.parse(changed.toString()));
+        assertEquals(Optional.empty(), parse.apply(changed.toString()));
       }
     }
   }

@@ -22,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -98,7 +99,7 @@ class WatchesTest {
           reservedForPages.accept(watches.memory().ownPages().used());
         };
     for (int i = 0; i < 300; i++) {
-      start("", ChangeStream::listAndRun);
+      start("", ChangeStream::beginWithList);
     }
     for (Client client : clients) {
       for (int i = 0; i < 12; i++) {
@@ -187,16 +188,12 @@ class WatchesTest {
   }
 
   private Client fromNow(String prefix) throws Exception {
-    Client client = start(prefix, ChangeStream::run);
+    Client client = start(prefix, ChangeStream::beginNow);
     client.begun.get();
     return client;
   }
 
-  private interface Run {
-    void of(ChangeStream stream, WatchClient client) throws IOException;
-  }
-
-  private Client start(String prefix, Run run) {
+  private Client start(String prefix, Consumer<ChangeStream> begin) {
     var client = new Client();
     clients.add(client);
     threads.execute(
@@ -209,8 +206,8 @@ class WatchesTest {
                       WatchedChanges.LATEST,
                       () -> false)
                   .orElseThrow()) {
-            stream.beginNow();
-            run.of(stream, client);
+            begin.accept(stream);
+            stream.run(client);
           } catch (IOException | RuntimeException e) {
             client.begun.completeExceptionally(e);
             client.told.add(e.toString());

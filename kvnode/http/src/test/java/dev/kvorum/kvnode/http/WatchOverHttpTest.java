@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class WatchOverHttpTest {
   private static final long NOW = 100;
+  private static final String RESUMABLE = "\r\nPrefer: resumable-list";
 
   private final TestServers servers = new TestServers();
   private final Queue<ChangesRequest> requests = new ConcurrentLinkedQueue<>();
@@ -143,13 +144,7 @@ class WatchOverHttpTest {
             change(KeyChange.Type.PUT, "a", "", 101),
             change(KeyChange.Type.PUT, "b", "", 102)),
         new ChangesResult.Gone());
-    List<String> ids =
-        get("/watch/default")
-            .text()
-            .lines()
-            .filter(line -> line.startsWith("id: "))
-            .map(line -> line.substring("id: ".length()))
-            .toList();
+    List<String> ids = cursorsIn(get("/watch/default").text());
     assertEquals(3, ids.size(), "one at once, and one with each change");
     servers.store.changes =
         request -> {
@@ -175,6 +170,79 @@ class WatchOverHttpTest {
             .map(position -> position.version() + " " + position.seen())
             .toList(),
         "a client that has half of a group has seen more than its cursor's version");
+  }
+
+  @Test
+  void aListGoesOnAfterEachOfItsCursorsAndThenHasTheChangesSinceItsStart() throws IOException {
+    storeKeysForSeveralPages();
+    serve(new ChangesResult.Gone());
+    String whole = get("/watch/default?prefix=k&from=start" + RESUMABLE).text();
+    String list = whole.substring(0, whole.indexOf("event: listed"));
+    assertEquals(3, cursorsIn(list).size());
+
+    for (String cursor : cursorsIn(list)) {
+      requests.clear();
+      servers.store.changes =
+          request -> {
+            requests.add(request);
+            return request.waits() ? new ChangesResult.Gone() : page(NOW + 5);
+          };
+      String rest = get("/watch/default?prefix=k&from=" + cursor).text();
+
+      String missing = list.substring(list.indexOf("\n\n", list.indexOf(cursor)) + 2);
+      assertEquals(
+          missing.replaceAll("id: .*", "id"),
+          rest.substring(rest.indexOf("data: "), rest.indexOf("event: listed"))
+              .replaceAll("id: .*", "id"));
+      assertEquals(
+          NOW,
+          requests.stream()
+              .filter(ChangesRequest::waits)
+              .mapToLong(request -> request.positions().getFirst().version())
+              .min()
+              .orElseThrow());
+    }
+  }
+
+  @Test
+  void aListHasCursorsOnlyForAClientThatAsksForThem() throws IOException {
+    storeKeysForSeveralPages();
+    for (String preference : List.of("", "\r\nPrefer: wait=5", "\r\nPrefer: a, Resumable-List")) {
+      serve(new ChangesResult.Gone());
+      String text = get("/watch/default?from=start" + preference).text();
+      assertEquals(
+          preference.endsWith("List"),
+          !cursorsIn(text.substring(0, text.indexOf("event: listed"))).isEmpty(),
+          preference);
+    }
+  }
+
+  @Test
+  void aListThatHasOutlastedTheHistoryDoesNotGoOn() throws IOException {
+    storeKeysForSeveralPages();
+    serve(new ChangesResult.Gone());
+    String cursor = cursorsIn(get("/watch/default?from=start" + RESUMABLE).text()).getFirst();
+    servers.store.changes =
+        request ->
+            request.positions().getFirst().version() == NOW
+                ? new ChangesResult.Gone()
+                : page(NOW + 5);
+    assertEquals(410, get("/watch/default?from=" + cursor).status());
+  }
+
+  private void storeKeysForSeveralPages() {
+    for (int i = 0; i < 1000; i++) {
+      servers.store.rows.put(bytes("k" + i), new FakeStore.Row(bytes("v"), 7));
+    }
+    servers.store.rows.put(bytes("other"), new FakeStore.Row(bytes("v"), 7));
+  }
+
+  private static List<String> cursorsIn(String events) {
+    return events
+        .lines()
+        .filter(line -> line.startsWith("id: "))
+        .map(line -> line.substring("id: ".length()))
+        .toList();
   }
 
   @Test

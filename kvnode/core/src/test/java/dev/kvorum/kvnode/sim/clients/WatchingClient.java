@@ -17,6 +17,7 @@ import dev.kvorum.kvnode.sim.checkers.RunChecker;
 import dev.kvorum.kvnode.sim.checkers.TransactionHistory;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import dev.kvorum.kvnode.watch.ChangeStream;
+import dev.kvorum.kvnode.watch.ListCursor;
 import dev.kvorum.kvnode.watch.WatchClient;
 import dev.kvorum.kvnode.watch.WatchContext;
 import dev.kvorum.kvnode.watch.WatchCursor;
@@ -71,7 +72,14 @@ public final class WatchingClient {
   /** Of a watch of all changes. */
   private final Optional<ChangeSequences> sequences;
 
+  /** In the other runs a broken list begins again, as it does for clients that don't ask. */
+  private final boolean resumesLists;
+
   private Optional<WatchCursor> cursor = Optional.empty();
+
+  /** Where the list goes on, until the client has all keys. */
+  private Optional<ListCursor> inList = Optional.empty();
+
   private long connection;
 
   /** When the last message arrives: the next one never overtakes it. */
@@ -89,6 +97,7 @@ public final class WatchingClient {
     this.context = context;
     this.nodes = nodes;
     this.random = random;
+    resumesLists = context.scenario().random("resumed lists").nextBoolean();
   }
 
   public void begin() {
@@ -122,17 +131,25 @@ public final class WatchingClient {
       long most = random.nextInt(2) == 0 ? CONNECTED_NANOS_MAX : CONNECTED_BRIEFLY_NANOS_MAX;
       context.events().after(random.nextLong(most), () -> disconnected(number));
     }
-    listed.clear();
     lastArrival = context.now();
     if (random.nextInt(20) == 0) {
-      cursor = Optional.empty();
+      forgetCursors();
     }
-    if (cursor.isEmpty() && sequences.isPresent()) {
-      sequences.get().beginAnew();
-      newest.clear();
+    boolean beginsAnew = cursor.isEmpty() && inList.isEmpty();
+    if (beginsAnew) {
+      listed.clear();
+      if (sequences.isPresent()) {
+        sequences.get().beginAnew();
+        newest.clear();
+      }
     }
-    note("connects to " + node.ordinal() + (cursor.isEmpty() ? " from the start" : ""));
+    note("connects to " + node.ordinal() + (beginsAnew ? " from the start" : ""));
     node.serve(store -> watch(store, node, number));
+  }
+
+  private void forgetCursors() {
+    cursor = Optional.empty();
+    inList = Optional.empty();
   }
 
   private void disconnected(long number) {
@@ -176,24 +193,23 @@ public final class WatchingClient {
   }
 
   private void watch(ChangeStream stream, long number) {
-    Optional<WatchCursor> from = cursor;
-    ChangesResult begun = from.map(stream::beginAfter).orElseGet(stream::beginNow);
+    inList.ifPresent(_ -> context.totals().count("lists resumed"));
+    ChangesResult begun =
+        cursor
+            .map(stream::beginAfter)
+            .or(() -> inList.map(stream::resumeList))
+            .orElseGet(stream::beginWithList);
     if (begun instanceof ChangesResult.Page) {
-      run(stream, from.isEmpty(), number);
+      run(stream, number);
     } else {
       send(number, () -> refused(begun));
     }
     send(number, () -> disconnected(number));
   }
 
-  private void run(ChangeStream stream, boolean lists, long number) {
-    var receiver = new Receiver(number);
+  private void run(ChangeStream stream, long number) {
     try {
-      if (lists) {
-        stream.listAndRun(receiver);
-      } else {
-        stream.run(receiver);
-      }
+      stream.run(new Receiver(number));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -202,7 +218,7 @@ public final class WatchingClient {
   private void refused(ChangesResult why) {
     note("is refused: " + why.getClass().getSimpleName());
     if (why instanceof ChangesResult.Gone) {
-      cursor = Optional.empty();
+      forgetCursors();
       context.totals().count("watches begun anew");
     }
   }
@@ -301,6 +317,16 @@ public final class WatchingClient {
     }
 
     @Override
+    public void keyWithCursor(KeyChange key, ListCursor after) {
+      send(
+          number,
+          () -> {
+            changed(key, Optional.empty());
+            inList = resumesLists ? ListCursor.parse(after.text()) : Optional.empty();
+          });
+    }
+
+    @Override
     public void listed(WatchCursor reached) {
       send(
           number,
@@ -308,6 +334,7 @@ public final class WatchingClient {
             note("has all keys");
             copy.keySet().retainAll(listed);
             cursor = Optional.of(reached);
+            inList = Optional.empty();
             context.totals().count("copies listed");
           });
     }

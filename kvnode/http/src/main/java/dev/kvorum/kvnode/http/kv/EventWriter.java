@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.text.JsonLines;
+import dev.kvorum.kvnode.watch.ListCursor;
 import dev.kvorum.kvnode.watch.WatchClient;
 import dev.kvorum.kvnode.watch.WatchContext;
 import dev.kvorum.kvnode.watch.WatchCursor;
@@ -49,19 +50,24 @@ public final class EventWriter implements WatchClient {
   private final OutputStream out;
   private final WatchedChanges changes;
   private final WatchContext.Format format;
-  private final boolean namesIdleEvents;
+  private final Wishes wishes;
   private final Runnable onHistoryGone;
 
   /**
+   * What a client has asked for.
+   *
    * @param namesIdleEvents whether an idle cursor comes in a named event with data. Firefox and
    *     npm's eventsource drop an id without data, but plain readers take all data for changes
+   * @param resumesLists whether listed keys may have an id. Other clients take any id as a sign
+   *     that they have all keys
    */
-  EventWriter(
-      OutputStream out, WatchedChanges changes, boolean namesIdleEvents, Runnable onHistoryGone) {
+  record Wishes(boolean namesIdleEvents, boolean resumesLists) {}
+
+  EventWriter(OutputStream out, WatchedChanges changes, Wishes wishes, Runnable onHistoryGone) {
     this.out = out;
     this.changes = changes;
     format = format(changes);
-    this.namesIdleEvents = namesIdleEvents;
+    this.wishes = wishes;
     this.onHistoryGone = onHistoryGone;
   }
 
@@ -93,7 +99,7 @@ public final class EventWriter implements WatchClient {
   @Override
   public void change(KeyChange change, Optional<WatchCursor> cursor) throws IOException {
     if (cursor.isPresent()) {
-      id(cursor.get());
+      id(cursor.get().text());
     }
     format.write(change, out);
   }
@@ -102,7 +108,7 @@ public final class EventWriter implements WatchClient {
   public void encodedChange(KeyChange change, byte[] encoded, Optional<WatchCursor> cursor)
       throws IOException {
     if (cursor.isPresent()) {
-      id(cursor.get());
+      id(cursor.get().text());
     }
     for (int from = 0; from < encoded.length; from += PIECE_BYTES) {
       out.write(encoded, from, Math.min(PIECE_BYTES, encoded.length - from));
@@ -134,6 +140,14 @@ public final class EventWriter implements WatchClient {
   }
 
   @Override
+  public void keyWithCursor(KeyChange key, ListCursor after) throws IOException {
+    if (wishes.resumesLists()) {
+      id(after.text());
+    }
+    format.write(key, out);
+  }
+
+  @Override
   public void listed(WatchCursor cursor) throws IOException {
     namedEvent("listed", cursor);
     flush();
@@ -143,10 +157,10 @@ public final class EventWriter implements WatchClient {
   public void idle(Optional<WatchCursor> cursor) throws IOException {
     if (cursor.isEmpty()) {
       write(":\n\n"); // a comment
-    } else if (namesIdleEvents) {
+    } else if (wishes.namesIdleEvents()) {
       namedEvent("idle", cursor.get());
     } else {
-      id(cursor.get());
+      id(cursor.get().text());
       write("\n");
     }
     flush();
@@ -175,12 +189,12 @@ public final class EventWriter implements WatchClient {
 
   private void namedEvent(String name, WatchCursor cursor) throws IOException {
     write("event: " + name + "\n");
-    id(cursor);
+    id(cursor.text());
     write("data: {}\n\n");
   }
 
-  private void id(WatchCursor cursor) throws IOException {
-    write("id: " + cursor.text() + "\n");
+  private void id(String cursor) throws IOException {
+    write("id: " + cursor + "\n");
   }
 
   private void write(String text) throws IOException {

@@ -22,6 +22,7 @@ import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.watch.ChangeStream;
+import dev.kvorum.kvnode.watch.ListCursor;
 import dev.kvorum.kvnode.watch.WatchContext;
 import dev.kvorum.kvnode.watch.WatchCursor;
 import dev.kvorum.kvnode.watch.Watches;
@@ -53,6 +54,7 @@ public final class WatchService implements Gate.Guarded {
 
   private static final Set<String> PARAMETERS = Set.of("prefix", "prefix64", "from", "changes");
   private static final HeaderName LAST_EVENT_ID = HeaderNames.create("Last-Event-ID");
+  private static final HeaderName PREFER = HeaderNames.create("Prefer");
   private static final byte[] ANY = {};
 
   private final Watches watches;
@@ -141,20 +143,21 @@ public final class WatchService implements Gate.Guarded {
       String from,
       WatchedChanges changes,
       ServerRequest request) {
+    Optional<ListCursor> inList = ListCursor.parse(from);
     ChangesResult begun =
         switch (from) {
-          case "now", "start" -> stream.beginNow();
-          case String text -> stream.beginAfter(cursor(text));
+          case "now" -> stream.beginNow();
+          case "start" -> stream.beginWithList();
+          case String text ->
+              inList.map(stream::resumeList).orElseGet(() -> stream.beginAfter(cursor(text)));
         };
+    var wishes =
+        new EventWriter.Wishes(
+            acceptsEvents(request), inList.isPresent() || prefersResumableList(request));
     return switch (begun) {
       case ChangesResult.Page _ ->
           EventWriter.stream(
-              out ->
-                  run(
-                      stream,
-                      from.equals("start"),
-                      new EventWriter(
-                          out, changes, acceptsEvents(request), metrics::watchHistoryGone)));
+              out -> run(stream, new EventWriter(out, changes, wishes, metrics::watchHistoryGone)));
       case ChangesResult.Refused(Outcome.Refusal why) -> OutcomeResponses.of(why);
       case ChangesResult.HistoryOff _ ->
           Problems.answer(
@@ -195,6 +198,12 @@ public final class WatchService implements Gate.Guarded {
         .anyMatch(type -> type.toLowerCase(Locale.ROOT).contains(EventWriter.MEDIA_TYPE));
   }
 
+  /** Older nodes ignore this preference (RFC 7240), but would reject a new parameter. */
+  private static boolean prefersResumableList(ServerRequest request) {
+    return request.headers().values(PREFER).stream()
+        .anyMatch(preference -> preference.strip().equalsIgnoreCase("resumable-list"));
+  }
+
   /** Closes the connection: otherwise refused watches keep the places that are left for others. */
   private static HttpResponse noRoom(Limit limit) {
     return Problems.busy(limit).with(HeaderValues.CONNECTION_CLOSE);
@@ -212,14 +221,10 @@ public final class WatchService implements Gate.Guarded {
                     .asException());
   }
 
-  private void run(ChangeStream stream, boolean lists, EventWriter events) throws IOException {
+  private void run(ChangeStream stream, EventWriter events) throws IOException {
     metrics.watchBegan();
     try {
-      if (lists) {
-        stream.listAndRun(events);
-      } else {
-        stream.run(events);
-      }
+      stream.run(events);
     } finally {
       metrics.watchEnded();
     }

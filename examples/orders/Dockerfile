@@ -1,4 +1,4 @@
 FROM docker.io/library/eclipse-temurin:25-jre-noble
-COPY target/lib /app/lib
-COPY target/orders.jar /app/
+COPY --chown=65532 target/lib /app/lib
+COPY --chown=65532 target/orders.jar /app/
 ENTRYPOINT ["java", "-jar", "/app/orders.jar"]

@@ -1,5 +1,5 @@
 FROM docker.io/library/python:3.13-slim
-COPY target/lib /app
-COPY search.py /app/
+COPY --chown=65532 target/lib /app
+COPY --chown=65532 search.py /app/
 ENTRYPOINT ["python3", "/app/search.py"]
 CMD ["follow"]

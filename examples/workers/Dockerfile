@@ -1,3 +1,3 @@
 FROM scratch
-COPY target/workers /workers
+COPY --chown=65532 target/workers /workers
 ENTRYPOINT ["/workers"]

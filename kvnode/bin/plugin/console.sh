@@ -69,5 +69,16 @@ open_browser() {
     page=$leftover/console.html
   fi
   echo "<meta http-equiv=\"refresh\" content=\"0;url=$1\">" >"$page"
-  (trap '' INT HUP; "$opener" "$page" </dev/null >/dev/null 2>&1 &) # Ctrl-C must not end the browser
+  (
+    leave_snap
+    trap '' INT HUP # Ctrl-C must not end the browser
+    "$opener" "$page" </dev/null >/dev/null 2>&1 &
+  )
+}
+
+# The kubectl of microk8s runs a plugin with the programs and libraries of its snap, and a browser of the host may not start with those.
+leave_snap() {
+  if [ -z "${SNAP:-}" ] || [ -z "${REAL_PATH:-}" ]; then return; fi
+  export PATH=$REAL_PATH XDG_RUNTIME_DIR=/run/user/$UID
+  if [ -n "${REAL_LD_LIBRARY_PATH:-}" ]; then export LD_LIBRARY_PATH=$REAL_LD_LIBRARY_PATH; else unset LD_LIBRARY_PATH; fi
 }

@@ -289,6 +289,35 @@ class KubectlPluginTest {
   }
 
   @Test
+  void theBrowserGetsTheEnvironmentOfTheHostAndNotThatOfASnap() throws Exception {
+    Path hostPrograms = Files.createDirectory(stub.resolve("host"));
+    Path opener = hostPrograms.resolve("xdg-open");
+    Files.writeString(
+        opener, "#!/bin/sh\necho \"${LD_LIBRARY_PATH-none} ${XDG_RUNTIME_DIR%/*}\" >&3\n");
+    assertTrue(opener.toFile().setExecutable(true));
+    var shell =
+        new ProcessBuilder(
+            "bash",
+            "-c",
+            "uname() { :; }; . bin/plugin/console.sh; open_browser address 3>&1 | cat");
+    shell
+        .environment()
+        .putAll(
+            Map.of(
+                "work", stub.toString(),
+                "HOME", stub.toString(),
+                "DISPLAY", ":0",
+                "SNAP", "/snap/microk8s/1",
+                "REAL_PATH", hostPrograms.toString(),
+                "REAL_LD_LIBRARY_PATH", "",
+                "LD_LIBRARY_PATH", "/snap/microk8s/1/lib",
+                "XDG_RUNTIME_DIR", "/var/snap/microk8s/common/run"));
+    try (var out = shell.start().inputReader(UTF_8)) {
+      assertEquals("none /run/user", out.readLine());
+    }
+  }
+
+  @Test
   void reportHidesWhatMayBeACredential() throws Exception {
     String report = run("report", "-o", "-").out();
     assertFalse(report.contains("hidden"), report);

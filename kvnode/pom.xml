@@ -210,6 +210,18 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <!-- For the nodes that tests start: see JarClassPath. -->
+            <id>libraries-of-nodes</id>
+            <phase>generate-test-resources</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <outputFile>${project.build.directory}/libraries.path</outputFile>
+            </configuration>
+          </execution>
+          <execution>
             <id>lib</id>
             <phase>package</phase>
             <goals>

@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode;
 
 import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,12 +15,20 @@ public final class JarClassPath {
 
   private JarClassPath() {}
 
-  /** The jars and directories of this JVM, without those of our tests. */
+  /**
+   * The jars and directories of the program. The libraries of the tests are left out: their indexes
+   * would take 4 MiB of a node's heap, of which the smallest pod has 54.
+   */
   public static List<Path> entries() {
-    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-        .filter(entry -> !entry.endsWith("test-classes") && !entry.endsWith("-tests.jar"))
-        .map(Path::of)
-        .toList();
+    try {
+      String libraries = Files.readString(Path.of("target/libraries.path"));
+      return Stream.concat(
+              Stream.of("target/classes"), Stream.of(libraries.split(File.pathSeparator)))
+          .map(entry -> Path.of(entry).toAbsolutePath())
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /**

@@ -40,7 +40,7 @@ final class CoalescingEngine extends DelegatingEngine {
   /** A change needs both this object's monitor and {@link #lookups}; a read needs one of them. */
   private Map<HashedKey, Pending> pending = new HashMap<>();
 
-  /** Guarded by this object. */
+  /** The size of {@link #pending}, guarded in the same way. */
   private long bytes;
 
   private volatile long pendingIndex;
@@ -137,11 +137,11 @@ final class CoalescingEngine extends DelegatingEngine {
         pending.values().forEach(each -> batch.add(each.change()));
         batch.changes().sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));
         below.applyOrHold(batch);
+        memory.add(-bytes);
         synchronized (lookups) {
           pending = new HashMap<>();
+          bytes = 0;
         }
-        memory.add(-bytes);
-        bytes = 0;
         hasPending = false;
       }
     }
@@ -150,6 +150,14 @@ final class CoalescingEngine extends DelegatingEngine {
   @Override
   public long appliedIndex() {
     return hasPending ? pendingIndex : super.appliedIndex();
+  }
+
+  @Override
+  public long sizeBytes() {
+    long written = super.sizeBytes();
+    synchronized (lookups) {
+      return written + bytes;
+    }
   }
 
   /** Deletions count only when RocksDB has them, and a few of them may free much space. */

@@ -1,10 +1,12 @@
 """Runs clients/cases.json, as the clients for Java and Go do."""
 
 import itertools
+import json
+import re
 import time
 
 import pytest
-from conftest import TABLE, answer
+from conftest import TABLE, answer, give_up
 
 import kvorum
 
@@ -33,6 +35,9 @@ def perform(shop, call, items):
             assert shop.add("a") == 5
         case "atomic":
             shop.atomic([kvorum.Put("a", "5")])
+        case "batch" | "large batch":
+            large = [kvorum.Put("large", bytes(2**20 + 1))] if call == "large batch" else []
+            write_batch(shop, [kvorum.Put("a", "5"), *large, kvorum.Put("b", "5")], items)
         case "scan":
             items += [entry.key for entry in shop.scan()]
         case _:
@@ -43,23 +48,64 @@ def perform(shop, call, items):
     return True
 
 
+def write_batch(shop, puts, items):
+    """Raises the error of the first operation that has failed."""
+    try:
+        items += [entry.key for entry in shop.batch(puts)]
+    except kvorum.BatchError as error:
+        items += [result.key for result in error.results if isinstance(result, kvorum.Entry)]
+        first = next(result for result in error.results if isinstance(result, kvorum.KvorumError))
+        assert error.key == first.key
+        raise first from None
+
+
+def outcome_of(shop, call, items):
+    """Returns the outcome as the table has it, and the error if there is one."""
+    try:
+        return "ok" if perform(shop, call, items) else "missing", None
+    except kvorum.NotDoneError as error:
+        return "not done: " + error.type, error
+    except kvorum.OutcomeUnknownError as error:
+        return "unknown", error
+
+
+def keys_in(body):
+    return ",".join(json.loads(line)["key"] for line in body.splitlines())
+
+
+@pytest.mark.parametrize("connect", ["blocking", "asyncio"], indirect=True)
 @pytest.mark.parametrize(("case", "call", "script"), CASES)
 def test_the_client_follows_the_table(case, call, script, start_node, connect):
-    node = start_node(*(answer(f"ok {call}" if name == "ok" else name) for name in script))
-    items, began = [], time.monotonic()
-    try:
-        outcome = "ok" if perform(connect(node.config), call, items) else "missing"
-    except kvorum.NotDoneError as error:
-        outcome = "not done: " + error.type
-    except kvorum.OutcomeUnknownError:
-        outcome = "unknown"
-    assert outcome.startswith(case["outcome"])
+    answers = [answer(f"ok {call}" if name == "ok" else name) for name in script]
+    node = start_node(*answers, endpoints=case.get("endpoints", 1))
+    node.config.timeout = case.get("timeout", node.config.timeout)
+    node.config.headers = {"X-Gateway-Key": "open"}
+    shop, requests, items, began = connect(node.config), node.requests, [], time.monotonic()
+    calls = 1
+    if "givesUpAfter" in case:
+        give_up(lambda: perform(shop, call, items), lambda: requests, case["givesUpAfter"])
+        calls = len(script) - 1
+    for _ in range(calls):
+        outcome, error = outcome_of(shop, call, items)
+        assert outcome.startswith(case["outcome"])
+
     assert time.monotonic() - began >= case.get("seconds", 0)
-    assert len(node.requests) == len(script)
-    writers = [request.get("writer") for request in node.requests]
-    seen = {
-        "items": " ".join(items),
-        "writer": "".join({writers[0]: "w", None: "-"}[writer] for writer in writers),
-        "cursors": " ".join(request.get("cursor") or request.get("from") or "-" for request in node.requests),
-    }
-    assert seen == {member: case.get(member, value) for member, value in seen.items()}
+    assert len(requests) == len(script)
+    for request in requests:
+        assert request["headers"]["X-Gateway-Key"] == "open"
+        assert request["headers"]["User-Agent"].startswith("kvorum")
+        assert request.get("from") != "start" or request["headers"]["Prefer"] == "resumable-list"
+    asked = "".join("a" if request["server"] == requests[0]["server"] else "b" for request in requests)
+    assert re.fullmatch(case.get("asked", ".*"), asked)
+    if "items" in case:
+        assert " ".join(items) == case["items"]
+    if "writer" in case:
+        marks = {requests[0].get("writer"): "w", None: "-"}
+        assert "".join(marks[request.get("writer")] for request in requests) == case["writer"]
+    if "cursors" in case:
+        assert " ".join(request.get("cursor") or request.get("from") or "-" for request in requests) == case["cursors"]
+    if "lines" in case:
+        assert " ".join(keys_in(request["body"]) for request in requests) == case["lines"]
+    if "names" in case:
+        assert error.key == case["names"]
+        assert repr(case["names"]) in str(error)

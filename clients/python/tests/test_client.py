@@ -1,21 +1,15 @@
 import asyncio
-import json
-import multiprocessing
+import itertools
 import threading
 import time
+from dataclasses import replace
+from datetime import timedelta
 
 import pytest
-from conftest import answer
+from conftest import answer, lines, wait_until
 
 import kvorum
-from kvorum import Add, Get, NotDoneError, OutcomeUnknownError
-
-KEPT = answer("ok put").replace("close", "keep-alive\r\nContent-Length: 0")
-
-
-def lines(*results):
-    rows = [{"status": int(result[:3]), "type": "urn:kvorum:problem:" + result[4:]} for result in results]
-    return answer("no lines") + "".join(json.dumps(row) + "\n" for row in [*rows, {"failed": 0}])
+from kvorum import Add, Get, NotDoneError, OutcomeUnknownError, Put
 
 
 def test_a_batch_repeats_only_its_open_lines(start_node, connect):
@@ -33,50 +27,30 @@ def test_a_batch_repeats_only_its_open_lines(start_node, connect):
     assert len({request["writer"] for request in node.requests}) == 1
 
 
-def test_a_silent_endpoint_is_avoided(start_node, connect):
-    silent, sound = start_node("silence"), start_node(answer("ok put"))
-    sound.config.endpoints += silent.config.endpoints
-    sound.config.timeout = 4
-    shop = connect(sound.config)
-    for _ in range(10):
-        shop.put("a", "")
-    assert len(silent.requests) == 1
-    assert sound.requests[-1]["writer"].endswith(".10")
-
-
-@pytest.mark.filterwarnings("ignore:.*fork")
-def test_a_forked_process_shares_no_writer_connection_or_lock(start_node):
-    def work():
-        shop.put("a", "")
-        assert not lock.held
-        lock.__exit__(None)
-
-    node = start_node(KEPT, KEPT, answer("ok delete"))
-    with kvorum.Client(node.config) as client, (shop := client.keyspace()).lock("b", ttl=600) as lock:
-        child = multiprocessing.get_context("fork").Process(target=work)
-        child.start()
-        child.join()
-    taken, forked, released = node.requests
-    assert child.exitcode == 0
-    assert forked["writer"] != released["writer"]
-    assert taken["peer"] == released["peer"] != forked["peer"]
-
-
-def test_a_frozen_node_behind_a_service_costs_only_its_connections(start_node, connect):
-    node = start_node(lambda: shop.put("meanwhile", "") and answer("break"), KEPT)
-    shop = connect(node.config)
-    shop.put("a", "")
-    assert node.requests[1]["peer"] == node.requests[2]["peer"]
-
-
 def test_a_waiter_frees_the_lock_that_its_lost_request_has_taken(start_node, connect):
     node = start_node(
-        *map(answer, ["break", "wait an hour"]),
+        *map(answer, ["break", "wait four seconds"]),
         lambda: answer("ok get")[:-1] + node.requests[0]["body"].decode(),
         *map(answer, ["ok delete", "404 key-not-found", "ok put", "ok delete"]),
     )
+    node.config.timeout = 4
     with connect(node.config).lock("a", ttl=600):
         assert node.requests[3]["method"] == "DELETE"
+
+
+def test_a_waiter_honours_retry_after_across_its_polls(start_node, connect):
+    script = ["412 precondition-failed", "wait four seconds", "404 key-not-found", "ok put", "ok delete"]
+    node = start_node(*map(answer, script))
+    node.config.timeout = 3
+    with connect(node.config).lock("a", ttl=600):
+        assert node.requests[2]["time"] - node.requests[1]["time"] >= 4
+
+
+def test_a_waiter_polls_less_often_after_a_rate_limit(start_node, connect):
+    node = start_node(*map(answer, ["412 precondition-failed", "429 rate-limited", "429 rate-limited", "ok get"]))
+    with pytest.raises(kvorum.LockedError), connect(node.config).lock("a", wait=2):
+        pass
+    assert len(node.requests) <= 5
 
 
 def test_a_lock_without_renewals_is_lost_before_its_ttl(start_node, connect):
@@ -92,6 +66,78 @@ def test_a_lock_ends_with_its_client(start_node):
     with pytest.raises(kvorum.LockLostError, match="closed"), client.keyspace().lock("a", ttl=10) as lock:
         client.close()
         assert lock.wait_lost()
+
+
+def test_a_lock_is_released_after_its_client_is_closed(start_node):
+    node = start_node(answer("ok put"), answer("ok delete"))
+    with (client := kvorum.Client(node.config)).keyspace().lock("a", ttl=600):
+        client.close()
+    assert [request["method"] for request in node.requests] == ["PUT", "DELETE"]
+
+
+def test_times_may_be_timedeltas(start_node, connect):
+    node = start_node(answer("ok put"), answer("ok delete"))
+    with connect(replace(node.config, timeout=timedelta(minutes=1))).lock("a", ttl=timedelta(hours=1)) as lock:
+        assert not lock.wait_lost(timedelta(milliseconds=1))
+
+
+def test_closing_the_client_ends_the_wait_for_a_rate_limit(start_node):
+    node = start_node(answer("wait an hour"))
+    client = kvorum.Client(node.config)
+    threading.Thread(target=lambda: (wait_until(lambda: node.requests), client.close())).start()
+    with pytest.raises(kvorum.BatchError, match="closed"):
+        client.keyspace().batch([Add("a")])
+
+
+@pytest.mark.parametrize("clock", ["time", "monotonic"])
+def test_a_write_in_doubt_is_not_repeated_after_a_suspension(clock, start_node, monkeypatch):
+    def suspend():
+        real = getattr(time, clock)
+        monkeypatch.setattr(time, clock, lambda: real() + 301)
+        return answer("break")
+
+    node = start_node(suspend, answer("ok add"))
+    with kvorum.Client(replace(node.config, timeout=3600)) as client, pytest.raises(OutcomeUnknownError):
+        client.keyspace().add("a")
+    assert len(node.requests) == 1
+
+
+@pytest.mark.parametrize(
+    "row", ['{"status":"200"}', '{"status":200,"etag":7}', '{"status":200,"value64":"A"}', '{"status":409,"type":1}']
+)
+def test_a_malformed_result_of_a_write_is_an_unknown_outcome(row, start_node, connect):
+    with pytest.raises(OutcomeUnknownError):
+        connect(start_node(answer("no lines") + row + '\n{"failed":0}\n').config).atomic([Add("a")])
+
+
+@pytest.mark.parametrize(
+    "bad",
+    [
+        Get(""),
+        Get("k" * 1025),
+        Put("bad", bytes(2**20 + 1)),
+        Put("bad", "", ttl=0.5),
+        Put("bad", "", ttl=timedelta(days=3651)),
+        Put("bad", "", if_exists=True, if_absent=True),
+        Add("bad", 2**63),
+    ],
+    ids=lambda bad: repr(bad)[:12],
+)
+def test_an_operation_that_no_node_would_take_fails_alone(bad, start_node, connect):
+    node = start_node(lines("200", "200"))
+    with pytest.raises(kvorum.BatchError) as failed:
+        connect(node.config).batch([Add("a"), bad, Add("b")])
+    assert list(map(type, failed.value.results)) == [kvorum.Entry, NotDoneError, kvorum.Entry]
+    assert failed.value.key == bad.key
+    assert [request["body"].count(b"\n") for request in node.requests] == [2]
+
+
+def test_a_list_that_begins_again_is_logged_and_its_cursors_stay_hidden(start_node, connect, caplog):
+    node = start_node(*map(answer, ["page of a list", "400 bad-cursor", "whole list"]))
+    with connect(node.config).watch(since="start", cursors=True) as events:
+        seen = [event.cursor or event.type for event in itertools.islice(events, 6)]
+    assert seen == ["start", "put", "start", "put", "listed", "c1"]
+    assert caplog.text.count("lists all keys again") == 1
 
 
 def test_losers_of_a_conflict_run_one_at_a_time(start_node):
@@ -153,7 +199,7 @@ def test_the_blocking_client_works_inside_an_event_loop(start_node):
         lambda _: kvorum.Client(kvorum.Config(endpoints=["ftp://a"])),
         lambda _: kvorum.Client(kvorum.Config(endpoints="http://a")),
         lambda _: kvorum.Client(kvorum.Config(token="kvt_" + "0" * 86)),
-        lambda _: kvorum.Client(kvorum.Config(timeout=3600)),
+        lambda _: kvorum.Client(kvorum.Config(timeout=0)),
     ],
 )
 def test_bad_input_sends_nothing(call, start_node, connect):

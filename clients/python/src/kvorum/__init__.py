@@ -18,10 +18,11 @@ from ._errors import (
     OutcomeUnknownError,
     OutOfRangeError,
 )
+from ._events import Event
 from ._lock import AsyncLock
 from ._operations import Add, Check, Delete, Entry, Get, Operation, Put, Touch
 from ._transaction import AsyncTransaction
-from ._watch import AsyncWatch, Event
+from ._watch import AsyncWatch
 
 __all__ = [
     "Add",

@@ -2,35 +2,41 @@
 
 import json
 import re
-import time
-from typing import Any, cast
+from collections.abc import Callable
+from typing import Any, TypeVar
 
-import httpx
+import h11
 
-from ._errors import Failure
+from ._connection import Connection
+from ._failure import Failure
+from ._interrupts import raise_interrupt
+
+T = TypeVar("T")
 
 Row = dict[str, Any]
 
+MALFORMED = (ValueError, TypeError, LookupError, AttributeError, RecursionError)
+"""What reading a member of an unexpected type or form raises."""
+
 _PROBLEM = "urn:kvorum:problem:"
-_MAX_BODY_BYTES = 512 << 20  # more than a batch of gets returns
 _ETAG = re.compile(r'(?:W/)?"([0-9]{1,20})(?:-+(?:gzip|br|zstd|deflate))?"')  # as proxies that compress change it
 
 
 class Answer:
-    def __init__(self, endpoint: str, response: httpx.Response, transport: httpx.AsyncBaseTransport) -> None:
-        self.endpoint, self.status, self.transport = endpoint, response.status_code, transport
-        self.headers = dict(response.headers.items())
-        self.stream = cast(httpx.AsyncByteStream, response.stream)
+    def __init__(self, endpoint: str, head: h11.Response, connection: Connection) -> None:
+        self.endpoint = endpoint
+        self.connection = connection
+        self.status = head.status_code
+        self.headers = {name.lower().decode(): value.decode("latin-1") for name, value in head.headers.raw_items()}
         self.body = b""
 
-    async def read_body(self, deadline: float) -> None:
-        body = bytearray()
-        async for chunk in self.stream:
-            if time.monotonic() > deadline or len(body) > _MAX_BODY_BYTES:
-                raise Failure(self.endpoint, "the answer doesn't end")
-            body += chunk
-        await self.stream.aclose()
-        self.body = bytes(body)
+    def read_with(self, read: Callable[["Answer"], T]) -> T:
+        """Raises only `Failure`, whatever the answer has."""
+        try:
+            return read(self)
+        except MALFORMED as error:
+            raise_interrupt(error)
+            raise self.foreign() from None
 
     def raise_problem(self) -> None:
         """Raises a node's error, if this is one."""
@@ -39,8 +45,12 @@ class Answer:
             raise self.failure(document | {"status": self.status})
 
     def foreign(self) -> Failure:
+        if 300 <= self.status < 400 and "location" in self.headers:
+            content = f"It redirects to {self.headers['location']!r}, and the client follows no redirect"
+        else:
+            content = f"It begins {self.body[:200]!r}"
         advice = "this is not the answer of a Kvorum node: check the address and any proxy"
-        return self.failure({"status": self.status, "detail": f"{advice}. It begins {self.body[:200]!r}"})
+        return self.failure({"status": self.status, "detail": f"{advice}. {content}"})
 
     def failure(self, problem: Row, key: str = "") -> Failure:
         seconds = self.headers.get("retry-after", "")
@@ -50,7 +60,7 @@ class Answer:
             problem.get("status", 0),
             problem.get("type", "").removeprefix(_PROBLEM),
             key,
-            retry_after=min(float(seconds), 60) if seconds.isdecimal() else 0,
+            retry_after=float(seconds[:9]) if seconds.isdecimal() else 0,
         )
 
     def media_type(self) -> str | None:
@@ -88,7 +98,8 @@ def parse_row(text: bytes) -> Row:
     """Empty if the text is no JSON object."""
     try:
         row = json.loads(text)
-    except ValueError:
+    except MALFORMED as error:
+        raise_interrupt(error)
         return {}
     return row if isinstance(row, dict) else {}
 

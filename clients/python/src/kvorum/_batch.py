@@ -1,20 +1,24 @@
-"""Several operations in one request."""
+"""The batches of the application: atomic ones, and those of any size."""
 
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 
-from ._answer import Answer, Row
-from ._errors import Failure, KvorumError, NotDoneError, OutcomeUnknownError, unknown_if
-from ._operations import Entry, Get, Operation, entry_of_row, to_line, to_text
-from ._sender import Call, Sender
+from ._answer import Answer
+from ._call import Call
+from ._errors import KvorumError, OutcomeUnknownError
+from ._failure import Failure
+from ._lines import HEADERS, MAX_LINES, Line, as_unsent, give_up, send_lines
+from ._operations import Entry, Get, Operation, find_defect
+from ._sender import Sender
 
-_MAX_LINES = 256  # for one number of a writer
-_MAX_BYTES = 1 << 20
+_MAX_PART_BYTES = 1 << 20
 
 
 class BatchError(KvorumError):
     """Some operations of a batch have failed, and the others were applied.
 
-    It is also an `OutcomeUnknownError` if one of its results is.
+    It is also an `OutcomeUnknownError` if one of its results is. Its `key`, `type` and `status` are those of the
+    first failure.
     """
 
     results: list[Entry | KvorumError | None]
@@ -25,98 +29,64 @@ class _UnknownBatchError(BatchError, OutcomeUnknownError):
     pass
 
 
-class _Line:
-    def __init__(self, operation: Operation) -> None:
-        self.operation, self.key, self.text = operation, to_text(operation.key), to_line(operation)
-        self.entry: Entry | None = None
-        self.error: KvorumError | None = None
-
-    def read(self, answer: Answer, row: Row) -> Failure | None:
-        if row.get("status", 0) // 100 == 2:
-            self.entry = entry_of_row(row | {"key": self.key})
-            return None
-        failure = answer.failure(row, self.key)
-        return None if failure.type == "key-not-found" else failure
-
-    def fail(self, error: NotDoneError, in_doubt: bool) -> None:
-        self.error = unknown_if(in_doubt and self.operation.is_write, error)
-
-
 async def send_atomic(sender: Sender, keyspace: str, operations: Iterable[Operation]) -> list[Entry | None]:
-    lines = [_Line(operation) for operation in operations]
-    call = _call(keyspace, lines)
-    call.query["atomic"] = "true"
-    if call.is_write and any(isinstance(line.operation, Get) for line in lines):
+    """Raises the `Failure` of the request, or that of the first line that has failed."""
+    lines = [Line(operation) for operation in operations]
+    is_write = any([line.operation.is_write for line in lines])
+    if is_write and any([isinstance(line.operation, Get) for line in lines]):
         # A repeat would return the values of that later time.
         raise ValueError("an atomic batch takes gets or writes, not both: use transact")
+    for line in lines:
+        if defect := find_defect(line.operation):
+            raise replace(defect, key=line.key)
 
     def read(answer: Answer) -> Failure | None:
         for line, row in zip(lines, answer.rows(len(lines) + 1), strict=False):
-            if (failure := line.read(answer, row)) and failure.type != "not-done":
-                return failure
+            line.read(answer, row)
+            if line.failure and line.failure.type not in ("key-not-found", "not-done"):
+                return line.failure
         if answer.status != 200:
             raise answer.foreign()
         return None
 
+    body = b"".join(line.text for line in lines)
+    call = Call("POST", keyspace, query={"atomic": "true"}, headers=HEADERS, body=body, is_write=is_write)
     if lines and (aborted := await sender.send(call, read)):
-        raise aborted.error()
+        raise aborted
     return [line.entry for line in lines]
 
 
 async def send_batch(sender: Sender, keyspace: str, operations: Iterable[Operation]) -> list[Entry | None]:
-    lines = [_Line(operation) for operation in operations]
+    lines = [Line(operation) for operation in operations]
     if len({line.key for line in lines}) < len(lines):
         raise ValueError("the batch has a key twice")
-    stop: NotDoneError | None = None
-    for part in _parts(lines):
+    for line in lines:
+        line.failure = find_defect(line.operation)
+    stop: Failure | None = None
+    for part in _parts([line for line in lines if not line.failure]):
         if stop:
-            for unsent in part:
-                unsent.fail(stop, in_doubt=False)
+            give_up(part, as_unsent(stop))
         else:
-            stop = await _send_part(sender, keyspace, part)
-    if errors := [line.error for line in lines if line.error]:
-        kind = _UnknownBatchError if any(isinstance(each, OutcomeUnknownError) for each in errors) else BatchError
-        error = kind(f"{len(errors)} of {len(lines)} operations have failed; the first: {errors[0]}")
-        error.results = [line.error or line.entry for line in lines]
-        raise error
+            stop = await send_lines(sender, keyspace, part)
+    results = [failure.error() if (failure := line.own_failure()) else line.entry for line in lines]
+    if errors := [result for result in results if isinstance(result, KvorumError)]:
+        raise _batch_error(errors, results)
     return [line.entry for line in lines]
 
 
-def _parts(lines: list[_Line]) -> Iterator[list[_Line]]:
+def _parts(lines: list[Line]) -> Iterator[list[Line]]:
     start = size = 0
     for end, line in enumerate(lines, 1):
         size += len(line.text)
-        if end - start == _MAX_LINES or size >= _MAX_BYTES or end == len(lines):
+        if end - start == MAX_LINES or size >= _MAX_PART_BYTES or end == len(lines):
             yield lines[start:end]
             start, size = end, 0
 
 
-async def _send_part(sender: Sender, keyspace: str, lines: list[_Line]) -> NotDoneError | None:
-    """Repeats the lines that are still open, and returns why it has given up."""
-    call = _call(keyspace, lines)
-
-    def read(answer: Answer) -> None:
-        again: dict[_Line, Failure] = {}
-        for line, row in zip(lines, answer.rows(len(lines) + 1), strict=False):
-            failure = line.read(answer, row)
-            if failure and failure.is_transient():
-                again[line] = failure
-            elif failure:
-                line.fail(failure.error(), not failure.is_result() and (call.in_doubt or failure.may_have_applied()))
-        lines[:] = again
-        if again:
-            call.body = _call(keyspace, lines).body
-            raise max(again.values(), key=Failure.may_have_applied)
-
-    try:
-        await sender.send_lines(call, read)
-    except NotDoneError as error:
-        for line in lines:
-            line.fail(error, call.in_doubt)
-        return error
-    return None
-
-
-def _call(keyspace: str, lines: list[_Line]) -> Call:
-    body, is_write = b"".join(line.text for line in lines), any(line.operation.is_write for line in lines)
-    return Call("POST", keyspace, headers={"Content-Type": "application/x-ndjson"}, body=body, is_write=is_write)
+def _batch_error(errors: list[KvorumError], results: list[Entry | KvorumError | None]) -> BatchError:
+    first = errors[0]
+    kind = _UnknownBatchError if any([isinstance(each, OutcomeUnknownError) for each in errors]) else BatchError
+    error = kind(f"{len(errors)} of {len(results)} operations have failed; the first: {first}")
+    error.status, error.type, error.key = first.status, first.type, first.key
+    error.results = results
+    return error

@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 import inspect
+import weakref
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
-from functools import wraps
+from functools import partial, wraps
 from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
 
 from ._client import AsyncKeyspace
 from ._config import Config
+from ._events import Event
 from ._lock import AsyncLock
 from ._operations import Entry
-from ._runtime import Threads, finish
-from ._sender import Sender
+from ._state import ClientState
+from ._threads import Threads, finish
 from ._transaction import AsyncTransaction
-from ._watch import AsyncWatch, Event
+from ._watch import AsyncWatch
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -67,7 +69,7 @@ class Watch(_Wrapper[AsyncWatch]):
         return self
 
     def __next__(self) -> Event:
-        if event := finish(_next(self._inner)):
+        if event := finish(self._inner._next()):
             return event
         raise StopIteration
 
@@ -89,11 +91,50 @@ class Lock(_Wrapper[AsyncLock]):
         return self._inner.held
 
     def __enter__(self) -> Lock:
-        finish(self._inner.__aenter__())
-        return self
+        self._inner._check_unused()
+        try:  # an interrupt may also come between this method and the coroutine
+            finish(self._inner.__aenter__())
+            return self
+        except BaseException:
+            finish(self._inner._release())
+            raise
 
     def __exit__(self, raised: type[BaseException] | None, *_: object) -> None:
-        finish(self._inner.__aexit__(raised))
+        try:
+            finish(self._inner.__aexit__(raised))
+        except BaseException:
+            finish(self._inner._release())
+            raise
+
+
+class _GuardedLock(Lock):
+    """Notices that its block was left, even if an interrupt has hit `__exit__` before the first line.
+
+    A with statement fetches `__exit__` before it calls `__enter__`, and drops it when the block is left. So the
+    renewals hold a weak reference to that object, and release the lock when it is gone. Otherwise they would go on
+    for as long as the process lives.
+    """
+
+    _exit: Callable[[], object] | None = None
+
+    def __enter__(self) -> Lock:
+        if (reference := self._exit) and reference() and not self._inner._process:
+            self._inner._is_block_left = lambda: not reference()
+        return Lock.__enter__(self)
+
+    class _Exit:
+        def __get__(self, lock: _GuardedLock | None, _: type) -> Callable[..., None]:
+            if lock is None:
+                return Lock.__exit__
+            method = partial(Lock.__exit__, lock)  # Python would drop a bound method before it calls it
+            lock._exit = weakref.ref(method)
+            return method
+
+    __exit__ = _Exit()
+
+
+def _guarded(inner: AsyncLock) -> Lock:
+    return _GuardedLock(inner)
 
 
 class Transaction(_Wrapper[AsyncTransaction]):
@@ -120,7 +161,7 @@ class Keyspace(_Wrapper[AsyncKeyspace]):
     atomic = _blocking(AsyncKeyspace.atomic)
     scan = _converted(AsyncKeyspace.scan, _entries)
     watch = _converted(AsyncKeyspace.watch, Watch)
-    lock = _converted(AsyncKeyspace.lock, Lock)
+    lock = _converted(AsyncKeyspace.lock, _guarded)
 
     def transact(self, function: Callable[[Transaction], T]) -> T:
         """See `AsyncKeyspace.transact`."""
@@ -134,17 +175,17 @@ class Keyspace(_Wrapper[AsyncKeyspace]):
 
 
 class Client:
-    """Make one, and share it among threads. It also works in a process that was forked."""
+    """Make one, and share it among threads. A forked process gets connections of its own."""
 
     def __init__(self, config: Config | None = None) -> None:
         """Without a configuration it takes `Config.from_env()`. The first call connects."""
-        self._sender = Sender(config or Config.from_env(), Threads())
+        self._state = ClientState(config, Threads)
 
     def keyspace(self, name: str = "default") -> Keyspace:
-        return Keyspace(AsyncKeyspace(self._sender, name))
+        return Keyspace(AsyncKeyspace(self._state, name))
 
     def close(self) -> None:
-        finish(self._sender.pool.close())
+        finish(self._state.close())
 
     def __enter__(self) -> Client:
         return self

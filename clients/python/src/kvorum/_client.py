@@ -4,16 +4,15 @@ from __future__ import annotations
 
 import math
 import re
-import sys
 from collections.abc import AsyncGenerator, Awaitable, Callable, Iterable
-from functools import partial
+from dataclasses import replace
 from typing import TypeVar
 from urllib.parse import quote
 
-from ._answer import Answer
 from ._batch import send_atomic, send_batch
-from ._config import Config
-from ._errors import NotDoneError
+from ._config import Config, Seconds, to_seconds
+from ._event_loops import running_event_loop
+from ._failure import Failure, refusal
 from ._lock import AsyncLock
 from ._operations import (
     ANY,
@@ -24,36 +23,38 @@ from ._operations import (
     Get,
     Operation,
     Put,
-    Seconds,
     Touch,
-    entry_of_answer,
-    entry_of_row,
-    to_base64,
+    find_defect,
     to_bytes,
     to_call,
-    to_seconds,
     to_text,
 )
-from ._runtime import Asyncio
-from ._sender import Call, Sender
+from ._scan import Scan
+from ._single import send_single
+from ._state import ClientState
 from ._transaction import AsyncTransaction, transact
 from ._watch import AsyncWatch
 
 T = TypeVar("T")
 
+_IDEMPOTENCY_KEY = re.compile("[!-~]{1,64}")
+
 
 class AsyncClient:
-    """Make one for an event loop, and share it. A write that is cancelled has an unknown outcome."""
+    """Make one, and share it among tasks. Each event loop and each process gets connections of its own.
+
+    A write that is cancelled has an unknown outcome.
+    """
 
     def __init__(self, config: Config | None = None) -> None:
         """Without a configuration it takes `Config.from_env()`. The first call connects."""
-        self._sender = Sender(config or Config.from_env(), Asyncio())
+        self._state = ClientState(config, running_event_loop)
 
     def keyspace(self, name: str = "default") -> AsyncKeyspace:
-        return AsyncKeyspace(self._sender, name)
+        return AsyncKeyspace(self._state, name)
 
     async def aclose(self) -> None:
-        await self._sender.pool.close()
+        await self._state.close()
 
     async def __aenter__(self) -> AsyncClient:
         return self
@@ -70,12 +71,13 @@ class AsyncKeyspace:
     after `OutcomeUnknownError`, for nine minutes.
     """
 
-    def __init__(self, sender: Sender, name: str) -> None:
-        self._sender, self._name = sender, quote(name, safe="")
+    def __init__(self, state: ClientState, name: str) -> None:
+        self._state = state
+        self._name = quote(name, safe="")
 
     async def get(self, key: Data, *, stale: bool = False) -> Entry | None:
         """With `stale` any replica may answer. The value may be old, but needs no leader."""
-        return await _or_none(self._send(Get(key), stale=stale))
+        return await self._send(Get(key), stale=stale)
 
     async def put(
         self,
@@ -90,15 +92,15 @@ class AsyncKeyspace:
     ) -> int:
         """Sets a key, removes its earlier TTL, and returns its ETag."""
         put = Put(key, value, ttl=ttl, if_match=if_match, if_absent=if_absent, if_exists=if_exists)
-        return (await self._send(put, idempotency_key)).etag
+        return _written(await self._send(put, idempotency_key)).etag
 
     async def delete(self, key: Data, *, if_match: int = ANY, idempotency_key: str = "") -> bool:
         """Returns whether the key existed."""
-        return bool(await _or_none(self._send(Delete(key, if_match=if_match), idempotency_key)))
+        return bool(await self._send(Delete(key, if_match=if_match), idempotency_key))
 
     async def touch(self, key: Data, ttl: Seconds, *, if_match: int = ANY) -> bool:
         """Gives a key a new TTL, keeps its ETag, and returns whether it exists."""
-        return bool(await _or_none(self._send(Touch(key, ttl, if_match=if_match))))
+        return bool(await self._send(Touch(key, ttl, if_match=if_match)))
 
     async def add(
         self,
@@ -111,7 +113,7 @@ class AsyncKeyspace:
         idempotency_key: str = "",
     ) -> int:
         """Returns the sum, or raises `OutOfRangeError`. A missing key counts as 0, and gets the TTL."""
-        return int((await self._send(Add(key, by, min=min, max=max, ttl=ttl), idempotency_key)).value)
+        return int(_written(await self._send(Add(key, by, min=min, max=max, ttl=ttl), idempotency_key)).value)
 
     async def scan(
         self,
@@ -123,31 +125,33 @@ class AsyncKeyspace:
         keys_only: bool = False,
         limit: int | None = None,
     ) -> AsyncGenerator[Entry, None]:
-        """Yields the entries with `start <= key < end` in order, and fetches pages as it needs them."""
-        position = {"prefix64": to_base64(prefix), "start64": to_base64(start), "end64": to_base64(end)}
-        position["reverse"] = str(reverse).lower()
-        left = sys.maxsize if limit is None else limit
-        while position and left:
-            page = {"values": str(not keys_only).lower(), "limit": str(min(left, 1000))}
-            rows = await self._sender.send(Call("GET", self._name, query=position | page), Answer.rows)
-            position = {"cursor": quote(rows.pop()["cursor"], safe="")} if rows and "cursor" in rows[-1] else {}
-            left -= len(rows)
-            for row in rows:
-                yield entry_of_row(row)
+        """Yields the entries with `start <= key < end` in order, and fetches pages as it needs them.
+
+        Each page has the client's timeout, but waits for a rate limit as long as it takes.
+        """
+        scan = Scan(self._name, prefix, start, end, reverse=reverse, keys_only=keys_only, limit=limit)
+        while page := await scan.next_page(self._state):
+            for entry in page:
+                yield entry
 
     async def batch(self, operations: Iterable[Operation]) -> list[Entry | None]:
-        """Sends any number of operations on different keys in few requests, of which each has the client's timeout.
+        """Sends any number of operations on different keys in few requests.
+
+        Each request has the client's timeout, but waits for a rate limit as long as it takes.
 
         Returns a result for each, None for a missing key. Each fails by itself: `BatchError` then has all results.
         """
-        return await send_batch(self._sender, self._name, operations)
+        return await send_batch(self._state.local().sender, self._name, operations)
 
     async def atomic(self, operations: Iterable[Operation]) -> list[Entry | None]:
         """Applies up to 512 operations together, or none: it then raises the error of the first that has failed.
 
         It takes either gets or writes, and checks beside both. The result for a missing key is None.
         """
-        return await send_atomic(self._sender, self._name, operations)
+        try:
+            return await send_atomic(self._state.local().sender, self._name, operations)
+        except Failure as failure:
+            raise failure.error() from None
 
     async def transact(self, function: Callable[[AsyncTransaction], Awaitable[T]]) -> T:
         """Runs a function as if nobody else used its keys meanwhile. Its writes take effect together when it returns.
@@ -155,7 +159,7 @@ class AsyncKeyspace:
         If a key that it has read has changed, it runs again, so it should have no other effects. When that lasts until
         the timeout, this raises `ConditionFailedError`. An exception of the function writes nothing.
         """
-        return await transact(self._sender, self, function)
+        return await transact(self._state, self._name, self.get, function)
 
     def watch(
         self, prefix: Data = "", *, since: str = "now", all_changes: bool = False, cursors: bool = False
@@ -167,30 +171,36 @@ class AsyncKeyspace:
         since "start" without `all_changes` lists the keys again.
         """
         query = {"prefix": quote(to_bytes(prefix), safe="")} | ({"changes": "all"} if all_changes else {})
-        return AsyncWatch(self._sender, self._name, query, since, cursors)
+        return AsyncWatch(self._state, self._name, query, since, cursors)
 
     def lock(self, key: Data, *, ttl: Seconds = 15, wait: Seconds = math.inf) -> AsyncLock:
         """Entering it waits for the lock, through outages too, and raises `LockedError` after `wait`.
 
         Waiters get the lock in no particular order, and that of a dead holder after its TTL.
         """
-        return AsyncLock(self._sender, self._name, to_text(key), to_seconds(ttl), to_seconds(wait))
+        return AsyncLock(self._state, self._name, to_text(key), to_seconds(ttl), to_seconds(wait))
 
-    async def _send(self, operation: Operation, idempotency_key: str = "", stale: bool = False) -> Entry:
-        call = to_call(operation, self._name)
-        if stale:
-            call.query["consistency"] = "stale"
-        if idempotency_key:
-            if not re.fullmatch("[!-~]{1,64}", idempotency_key):
-                raise ValueError("an idempotency key has up to 64 printable ASCII characters, and no blank")
-            call.headers["Idempotency-Key"], call.is_idempotent = idempotency_key, True
-        return await self._sender.send(call, partial(entry_of_answer, operation))
+    async def _send(self, operation: Operation, idempotency_key: str = "", *, stale: bool = False) -> Entry | None:
+        """Returns None for a missing key."""
+        if idempotency_key and not _IDEMPOTENCY_KEY.fullmatch(idempotency_key):
+            raise ValueError("an idempotency key has up to 64 printable ASCII characters, and no blank")
+        local = self._state.local()
+        try:
+            if defect := find_defect(operation):
+                raise defect
+            call = to_call(operation, self._name)
+            if stale:
+                call.query["consistency"] = "stale"
+            if idempotency_key:
+                call.headers["Idempotency-Key"] = idempotency_key
+                call.is_idempotent = True
+            return await send_single(local.sender, operation, call)
+        except Failure as failure:
+            raise replace(failure, key=to_text(operation.key)).error() from None
 
 
-async def _or_none(call: Awaitable[Entry]) -> Entry | None:
-    try:
-        return await call
-    except NotDoneError as error:
-        if error.type != "key-not-found":
-            raise
-        return None
+def _written(entry: Entry | None) -> Entry:
+    """For a put or an add, to which no node answers that the key is missing."""
+    if not entry:
+        raise refusal("the key is missing", 404, "key-not-found").error()
+    return entry

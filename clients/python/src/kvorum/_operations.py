@@ -8,19 +8,26 @@ import math
 import operator
 import re
 from dataclasses import KW_ONLY, dataclass
-from datetime import timedelta
 from typing import ClassVar
 
 from ._answer import Answer, Row, parse_etag
-from ._sender import Call
+from ._call import Call
+from ._config import Seconds, to_seconds
+from ._failure import Failure, refusal
 
 Data = str | bytes
 """A `str` stands for its UTF-8."""
-Seconds = float | timedelta
 
 ANY = -1  # not None, which could be meant as "no such key", and must not drop a condition
+NO_ETAG = "the answer has no ETag: a proxy must keep that header"
+
+_MAX_KEY_BYTES = 1 << 10
+_MAX_VALUE_BYTES = 1 << 20
+_TTL_MILLISECONDS = range(1000, 3650 * 86_400_000 + 1)
+_NUMBERS = range(-(2**63), 2**63)
 
 _SURVIVES_PROXIES = re.compile(rb"(/[\w~:-][\w.~:-]*)+")  # they merge slashes, resolve dots, and decode twice
+_JSON = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"))
 _HEADERS = {"ifMatch": "If-Match", "ifNoneMatch": "If-None-Match"}
 
 
@@ -97,6 +104,26 @@ class Add(Operation):
     ttl: Seconds | None = None
 
 
+def find_defect(operation: Operation) -> Failure | None:
+    """Returns the refusal that any node would give. Arguments of a wrong type raise `TypeError`."""
+    key_bytes = len(to_bytes(operation.key))
+    options = _options(operation)
+    ttl = options.get("ttl", "none")
+    if not key_bytes:
+        return refusal("the key is empty", 400, "bad-key")
+    if key_bytes > _MAX_KEY_BYTES:
+        return refusal(f"the key has {key_bytes} bytes, and the limit is {_MAX_KEY_BYTES}", 414, "key-too-long")
+    if isinstance(operation, Put) and (size := len(to_bytes(operation.value))) > _MAX_VALUE_BYTES:
+        return refusal(f"the value has {size} bytes, and the limit is {_MAX_VALUE_BYTES}", 413, "body-too-large")
+    if operation.is_write and "ifMatch" in options and "ifNoneMatch" in options:
+        return refusal("if_absent excludes if_match and if_exists", 400, "bad-header")
+    if ttl != "none" and int(ttl.removesuffix("ms")) not in _TTL_MILLISECONDS:
+        return refusal("a TTL is from a second to 3650 days", 400, "bad-parameter")
+    if any([int(options[name]) not in _NUMBERS for name in ("by", "min", "max") if name in options]):
+        return refusal("the numbers of an add have 64 bits", 400, "bad-parameter")
+    return None
+
+
 def to_call(operation: Operation, keyspace: str) -> Call:
     call = Call(operation.method, keyspace, is_write=operation.is_write)
     if _SURVIVES_PROXIES.fullmatch(path := b"/" + to_bytes(operation.key)):
@@ -116,7 +143,7 @@ def to_call(operation: Operation, keyspace: str) -> Call:
 def to_line(operation: Operation) -> bytes:
     value = _member("value", operation.value) if isinstance(operation, Put) else {}
     members = {"op": operation.kind} | _member("key", operation.key) | value | _options(operation)
-    return json.dumps(members, ensure_ascii=False).encode() + b"\n"
+    return _JSON.encode(members).encode() + b"\n"
 
 
 def _member(name: str, data: Data) -> dict[str, str]:
@@ -165,7 +192,3 @@ def to_text(data: Data) -> str:
 
 def to_base64(data: Data) -> str:
     return base64.urlsafe_b64encode(to_bytes(data)).decode().rstrip("=")
-
-
-def to_seconds(time: Seconds) -> float:
-    return time.total_seconds() if isinstance(time, timedelta) else time + 0.0

@@ -1,94 +1,95 @@
-"""Chooses endpoints, and keeps their idle connections."""
+"""Opens connections, and keeps the idle ones."""
 
-import itertools
 import math
-import random
-import re
-import ssl
 import time
-from collections import deque
-from contextlib import suppress
-from typing import NamedTuple
+from collections.abc import Sequence
+from dataclasses import replace
 
-import httpx
+from ._channel import Channel, Patience, TlsChannel
+from ._cluster import Cluster
+from ._connection import Connection
+from ._endpoint import Endpoint
+from ._failure import Failure
+from ._interrupts import raise_interrupt
+from ._runtime import AddressInfo, Runtime
 
-from ._config import Config, Credential, parse_cas
-from ._errors import Failure
-from ._runtime import MAX_IDLE, Runtime
-
-_AVOID_SILENT, _AVOID_REFUSING = 30, 1
+_MAX_IDLE = 30  # a NAT may forget a connection without a word
 _MAX_AGE = 300  # so that new nodes behind a Service get load
 
 
-class Connection(NamedTuple):
-    """Each has a transport of its own, as httpx can't close some connections of a pool that is in use."""
-
-    transport: httpx.AsyncBaseTransport
-    opened_at: float
-    used_at: float = 0
-
-
-class Endpoint:
-    def __init__(self, url: str) -> None:
-        found = re.fullmatch(r"(?i)(https?://)?((?:[\w.-]+|\[[\da-f:.]+\])(?::(\d+))?)/?", url)
-        if not found or not 0 < int(found[3] or 1) < 65536:
-            raise ValueError("an endpoint must be a URL like https://kv.example.org:8443")
-        self.url = (found[1] or "http://").lower() + found[2]
-        self.idle: deque[Connection] = deque()
-        self.failed_at, self.avoid_for = 0.0, 0
-
-    async def close_idle(self, used_until: float = math.inf) -> None:
-        with suppress(IndexError):
-            while self.idle[0].used_at <= used_until:
-                await self.idle.popleft().transport.aclose()
-
-
 class Pool:
-    def __init__(self, config: Config, runtime: Runtime) -> None:
-        if isinstance(config.endpoints, str) or not config.endpoints:
-            raise ValueError("endpoints must be a list of URLs")
-        self.endpoints = [Endpoint(url) for url in config.endpoints]
-        self.closed = False
+    """A connection belongs to the thread that has removed it from a dict, which is one atomic step."""
+
+    def __init__(self, cluster: Cluster, runtime: Runtime) -> None:
+        self.is_closed = False
+        self._cluster = cluster
         self._runtime = runtime
-        self._turns = itertools.count(random.randrange(len(self.endpoints)))
-        if any(endpoint.url.startswith("https:") for endpoint in self.endpoints):
-            self._tls = Credential(config.ca_file, config.ca, parse_cas)
-        else:
-            self._tls = Credential("", "", lambda _: ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
+        self._idle: dict[Endpoint, dict[Connection, bool]] = {endpoint: {} for endpoint in cluster.endpoints}
 
-    def choose(self) -> Endpoint:
-        """Takes them in turn. If all have failed lately, it takes the one that failed first."""
-        now = time.monotonic()
-        ready = [each for each in self.endpoints if now - each.failed_at >= each.avoid_for]
-        chosen = (
-            ready[next(self._turns) % len(ready)] if ready else min(self.endpoints, key=lambda each: each.failed_at)
-        )
-        if chosen.avoid_for:
-            chosen.failed_at = now  # one call finds out whether it is back
-        return chosen
+    async def borrow(self, endpoint: Endpoint, patience: Patience) -> Connection:
+        """Prefers the connection that was used last, so that spare ones grow old and are closed."""
+        self.close_idle(endpoint, time.monotonic() - _MAX_IDLE)
+        idle = self._idle[endpoint]
+        for connection in reversed(idle.copy()):
+            if idle.pop(connection, False):
+                if connection.channel.is_quiet():
+                    return connection
+                connection.close()
+        try:
+            return await self._connect(endpoint, patience)
+        except Failure as failure:
+            failure.is_unsent = True
+            raise
 
-    async def report(self, endpoint: Endpoint, began: float, failure: Failure | None) -> None:
-        if not failure or not failure.is_transient():
-            endpoint.avoid_for = 0
+    def give_back(self, endpoint: Endpoint, connection: Connection) -> None:
+        connection.used_at = time.monotonic()
+        if not connection.is_reusable() or connection.used_at - connection.opened_at > _MAX_AGE:
+            connection.close()
             return
-        endpoint.failed_at, endpoint.avoid_for = time.monotonic(), _AVOID_REFUSING if failure.status else _AVOID_SILENT
-        if failure.is_outage():
-            await endpoint.close_idle(began)  # behind a Service, those that have answered since lead to other nodes
+        self._idle[endpoint][connection] = True
+        if self.is_closed:
+            self.close_idle(endpoint)
 
-    def borrow(self, endpoint: Endpoint) -> Connection:
-        with suppress(IndexError):
-            return endpoint.idle.pop()
-        return Connection(self._runtime.transport(self._tls.get(0)), time.monotonic())
+    def close_idle(self, endpoint: Endpoint, used_until: float = math.inf) -> None:
+        idle = self._idle[endpoint]
+        for connection in idle.copy():
+            if connection.used_at > used_until:
+                break
+            if idle.pop(connection, False):
+                connection.close()
 
-    async def give_back(self, endpoint: Endpoint, connection: Connection) -> None:
-        now = time.monotonic()
-        if self.closed or now - connection.opened_at > _MAX_AGE:
-            await connection.transport.aclose()
-        else:
-            endpoint.idle.append(connection._replace(used_at=now))
-            await endpoint.close_idle(now - MAX_IDLE)
+    def close(self) -> None:
+        self.is_closed = True
+        for endpoint in self._idle:
+            self.close_idle(endpoint)
 
-    async def close(self) -> None:
-        self.closed = True
-        for endpoint in self.endpoints:
-            await endpoint.close_idle()
+    async def _connect(self, endpoint: Endpoint, patience: Patience) -> Connection:
+        """Tries the addresses of the endpoint in turn. Each gets an equal share of the time that is left."""
+        deadline = min(time.monotonic() + patience.max_silence, patience.deadline)
+        addresses = endpoint.in_order(endpoint.fixed_addresses or await self._resolve(endpoint, deadline))
+        while True:
+            share = (deadline - time.monotonic()) / len(addresses)
+            try:
+                return await self._open(endpoint, addresses.pop(0), replace(patience, max_silence=share))
+            except Failure:
+                if not addresses:
+                    raise
+
+    async def _resolve(self, endpoint: Endpoint, deadline: float) -> Sequence[AddressInfo]:
+        try:
+            return await self._runtime.resolve(endpoint.host, endpoint.port, deadline - time.monotonic())
+        except OSError as error:
+            raise_interrupt(error)
+            raise Failure(endpoint.url, str(error) or "the name was not resolved in time") from None
+
+    async def _open(self, endpoint: Endpoint, address: AddressInfo, patience: Patience) -> Connection:
+        channel = (TlsChannel if endpoint.has_tls else Channel)(endpoint.url, address, self._runtime, patience)
+        try:
+            await channel.open()
+            if isinstance(channel, TlsChannel) and self._cluster.tls:
+                await channel.shake_hands(self._cluster.tls.get(0), self._cluster.tls_name or endpoint.host)
+            return Connection(channel)
+        except BaseException:
+            channel.close()
+            endpoint.note_failed_address(address)
+            raise

@@ -2,30 +2,39 @@
 
 from __future__ import annotations
 
-import itertools
 import time
 from collections.abc import Awaitable, Callable
-from dataclasses import replace
-from typing import TYPE_CHECKING, TypeVar
+from dataclasses import dataclass, replace
+from typing import Generic, TypeVar
 
-from ._batch import BatchError
-from ._errors import ConditionFailedError, LockLostError, NotDoneError, OutcomeUnknownError
-from ._lock import NO_ETAG, AsyncLock
-from ._operations import ANY, Check, Data, Delete, Entry, Operation, Put, Seconds, to_bytes, to_text
-from ._runtime import pauses
-from ._sender import Sender
-
-if TYPE_CHECKING:
-    from ._client import AsyncKeyspace
+from ._backoff import Backoff
+from ._batch import BatchError, send_atomic
+from ._config import Seconds
+from ._errors import LockLostError, NotDoneError, OutcomeUnknownError
+from ._failure import Failure
+from ._interrupts import find_interrupt
+from ._lock import AsyncLock
+from ._operations import ANY, NO_ETAG, Check, Data, Delete, Entry, Operation, Put, to_bytes, to_text
+from ._state import ClientState
 
 T = TypeVar("T")
+
+Read = Callable[[str], Awaitable[Entry | None]]
+
+
+@dataclass(frozen=True)
+class _Committed(Generic[T]):
+    result: T
 
 
 class AsyncTransaction:
     """The reads and writes of one run of a function, on up to 512 keys."""
 
-    def __init__(self, keyspace: AsyncKeyspace, get: Callable[[str], Awaitable[Entry | None]]) -> None:
-        self._keyspace, self._get, self._is_over = keyspace, get, False
+    def __init__(self, state: ClientState, keyspace: str, get: Read) -> None:
+        self._state = state
+        self._keyspace = keyspace
+        self._get = get
+        self._is_over = False
         self._reads: dict[str, Entry | None] = {}
         self._locks: dict[str, Operation] = {}
         self._writes: dict[str, Operation] = {}
@@ -46,7 +55,7 @@ class AsyncTransaction:
 
     def require(self, lock: AsyncLock) -> None:
         """Makes the transaction fail with `LockLostError` unless the lock is held at the commit."""
-        if lock._keyspace != self._keyspace._name:
+        if lock._requests.keyspace != self._keyspace:
             raise ValueError("the lock is in another keyspace than the transaction")
         self._locks[lock.key] = lock.check()
 
@@ -63,19 +72,20 @@ class AsyncTransaction:
             raise RuntimeError("the function of this transaction has returned")
         self._writes[to_text(operation.key)] = operation
 
-    async def _run(self, function: Callable[[AsyncTransaction], Awaitable[T]]) -> tuple[T] | ConditionFailedError:
+    async def _run(self, function: Callable[[AsyncTransaction], Awaitable[T]]) -> _Committed[T] | Failure:
+        """Returns the result, or the conflict because of which the function must run again."""
         try:
             result = await function(self)
         except Exception as error:
-            # It may have failed only because its reads were of different moments.
-            if _may_have_written(error) or not (conflict := await self._commit({})):
+            # The function may have failed only because its reads were of different moments.
+            if find_interrupt(error) or _may_have_written(error) or not (conflict := await self._commit({})):
                 raise
             return conflict
         finally:
             self._is_over = True
-        return await self._commit(self._writes) or (result,)
+        return await self._commit(self._writes) or _Committed(result)
 
-    async def _commit(self, writes: dict[str, Operation]) -> ConditionFailedError | None:
+    async def _commit(self, writes: dict[str, Operation]) -> Failure | None:
         if not writes and not self._locks and len(self._reads) < 2:
             return None  # a single read is of one moment
         checked = {
@@ -84,11 +94,13 @@ class AsyncTransaction:
         }
         in_order = [each for _, each in sorted((writes | checked).items())]  # so rivals fail at one key
         try:
-            await self._keyspace.atomic([*self._locks.values(), *in_order])
-        except ConditionFailedError as conflict:
-            if conflict.key in self._locks:
-                raise LockLostError(f"the lock {conflict.key!r} is lost") from None
-            return conflict
+            await send_atomic(self._state.local().sender, self._keyspace, [*self._locks.values(), *in_order])
+        except Failure as failure:
+            if failure.type != "precondition-failed":
+                raise failure.error() from None
+            if failure.key in self._locks:
+                raise LockLostError(f"the lock {failure.key!r} is lost") from None
+            return failure
         return None
 
 
@@ -99,30 +111,40 @@ def _may_have_written(error: BaseException | None) -> bool:
     )
 
 
-async def transact(sender: Sender, keyspace: AsyncKeyspace, function: Callable[[AsyncTransaction], Awaitable[T]]) -> T:
-    """Pauses alone would starve the loser of a conflict, as the winner begins its next transaction at once. So the
-    loser takes the turn at that key, and first runs wait before they read it."""
-    deadline = time.monotonic() + sender.config.timeout
+async def transact(
+    state: ClientState, keyspace: str, get: Read, function: Callable[[AsyncTransaction], Awaitable[T]]
+) -> T:
+    """Pauses alone would starve the loser of a conflict, as the winner begins its next transaction at once.
 
-    async def take_turn(key: str, share: float = 1) -> Callable[[], None]:
-        """Goes on without it after this share of the time that is left."""
-        turn = sender.turns[hash(key) % len(sender.turns)]
-        return turn.release if await turn.take((deadline - time.monotonic()) * share) else lambda: None
+    So the loser takes the turn at that key, and first runs wait for that turn before they read the key. Both go on
+    without the turn if it takes too long.
+    """
+    deadline = time.monotonic() + state.cluster.timeout
+
+    async def go_on() -> None:
+        pass
 
     async def get_after_turn(key: str) -> Entry | None:
-        (await take_turn(key, 0.5))()
-        return await keyspace.get(key)
+        await state.local().turn_at(key).run((deadline - time.monotonic()) / 2, go_on, otherwise=go_on)
+        return await get(key)
 
-    end = await AsyncTransaction(keyspace, get_after_turn)._run(function)
-    if isinstance(end, tuple):
-        return end[0]
-    release, backoff = await take_turn(end.key), itertools.chain([0], pauses())
-    try:
-        while not isinstance(end, tuple):
-            if not await sender.sleep_before(deadline, next(backoff) / 8):
-                end.args = (f"others have changed the keys of the transaction until its timeout, last {end.key!r}",)
-                raise end
-            end = await AsyncTransaction(keyspace, keyspace.get)._run(function)
-        return end[0]
-    finally:
-        release()
+    first = await AsyncTransaction(state, keyspace, get_after_turn)._run(function)
+    if isinstance(first, _Committed):
+        return first.result
+
+    async def run_until_committed() -> T:
+        conflict = first
+        backoff = Backoff()
+        pause = 0.0
+        while await state.local().sender.sleep_before(deadline, pause):
+            end = await AsyncTransaction(state, keyspace, get)._run(function)
+            if isinstance(end, _Committed):
+                return end.result
+            conflict = end
+            pause = backoff.next_pause() / 8
+        error = conflict.error()
+        error.args = (f"others have changed the keys of the transaction until its timeout, last {conflict.key!r}",)
+        raise error
+
+    turn = state.local().turn_at(first.key)
+    return await turn.run(deadline - time.monotonic(), run_until_committed, otherwise=run_until_committed)

@@ -1,0 +1,67 @@
+"""One request with all its attempts."""
+
+import math
+import time
+from dataclasses import dataclass, field
+
+from ._endpoint import Endpoint
+from ._failure import Failure
+
+_MAX_DOUBT = 300  # nodes forget a writer or an idempotency key after about twice as many seconds
+
+
+@dataclass(eq=False)
+class Call:
+    method: str
+    keyspace: str
+    path: str = ""
+    query: dict[str, str] = field(default_factory=dict)
+    """Its values are escaped."""
+    headers: dict[str, str] = field(default_factory=dict)
+    body: bytes = b""
+    is_write: bool = False
+    is_idempotent: bool = False
+    """Whether the write may be repeated without a writer."""
+    is_watch: bool = False
+    """A success keeps the connection for its stream."""
+    is_for_lock: bool = False
+    """The requests of a lock must not wait for other calls."""
+    outlives_client: bool = False
+    """Whether it gets a first attempt even if the client is closed."""
+    outwaits_rate_limits: bool = False
+    """Whether the wait for a node's rate limit prolongs the deadline."""
+    leader: Endpoint | None = None
+    """The endpoint that is asked first, if it is sound."""
+    deadline: float = 0
+    """On the monotonic clock. By default the client's timeout applies."""
+    not_before: dict[Endpoint, float] = field(default_factory=dict)
+    """When an endpoint that has failed may be asked again."""
+
+    max_silence: float = field(default=math.inf, init=False)
+    """After so many seconds, a call that may be repeated goes to another node."""
+    rate_limits_met: int = field(default=0, init=False)
+    in_doubt: bool = field(default=False, init=False)
+    _doubted_since: tuple[float, float] = field(default=(0, 0), init=False)  # on the monotonic and the wall clock
+
+    def time_left(self) -> float:
+        return self.deadline - time.monotonic()
+
+    def is_repeatable(self) -> bool:
+        return not self.is_write or self.is_idempotent or "writer" in self.query
+
+    def time_left_to_repeat(self) -> float:
+        """The wall clock counts too, because the monotonic one stands still while a machine is suspended."""
+        if not self.in_doubt:
+            return math.inf
+        monotonic, wall = self._doubted_since
+        return _MAX_DOUBT - max(time.monotonic() - monotonic, time.time() - wall)
+
+    def prepare_attempt(self) -> None:
+        if not self.in_doubt:
+            self._doubted_since = time.monotonic(), time.time()
+
+    def note_failure(self, failure: Failure) -> None:
+        self.in_doubt = self.is_write and failure.leaves_doubt(self.in_doubt)
+        self.rate_limits_met += failure.status == 429
+        if failure.type == "in-transaction" and not self.is_for_lock:
+            self.max_silence = math.inf  # each attempt begins at the end of the key's queue

@@ -1,0 +1,144 @@
+"""The runtimes of the async client: asyncio and trio."""
+
+from __future__ import annotations
+
+import asyncio
+import math
+import socket
+import sys
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
+from typing import Any, TypeVar
+
+import anyio
+import anyio.lowlevel
+
+from ._runtime import AddressInfo, Runtime, Signal, Work
+
+T = TypeVar("T")
+
+
+def running_event_loop() -> Runtime:
+    try:
+        return _Asyncio(asyncio.get_running_loop())
+    except RuntimeError:
+        if "trio" not in sys.modules:
+            raise
+    lowlevel = sys.modules["trio"].lowlevel
+    return _Trio(lowlevel.current_trio_token(), lowlevel.spawn_system_task)
+
+
+class _EventLoop(Runtime):
+    async def let_others_run(self) -> None:
+        await anyio.lowlevel.checkpoint()
+
+    async def wait_for_socket(self, sock: socket.socket, seconds: float, *, to_write: bool) -> bool:
+        with anyio.move_on_after(seconds) as scope:
+            await (anyio.wait_writable(sock) if to_write else anyio.wait_readable(sock))
+        return not scope.cancelled_caught
+
+    async def resolve(self, host: str, port: int, seconds: float) -> Sequence[AddressInfo]:
+        with anyio.fail_after(seconds):
+            return await anyio.getaddrinfo(host, port, type=socket.SOCK_STREAM)
+
+
+@dataclass(frozen=True)
+class _Asyncio(_EventLoop):
+    loop: asyncio.AbstractEventLoop
+    tasks: set[asyncio.Task[None]] = field(default_factory=set, compare=False)  # the loop refers to them only weakly
+
+    def signal(self) -> Signal:
+        return _AsyncioSignal(self.loop)
+
+    def start(self, work: Work[None]) -> None:
+        task = self.loop.create_task(work())
+        self.tasks.add(task)
+        task.add_done_callback(self.tasks.discard)
+
+    async def shield(self, work: Work[T]) -> T:
+        task = self.loop.create_task(work())
+        try:
+            return await asyncio.shield(task)
+        except asyncio.CancelledError:
+            with anyio.CancelScope(shield=True):
+                await asyncio.gather(task, return_exceptions=True)
+            raise
+
+    def call_soon(self, function: Callable[[], None]) -> bool:
+        try:
+            self.loop.call_soon_threadsafe(function)
+        except RuntimeError:
+            return False
+        return True
+
+    async def wait_for_background(self, seconds: float) -> None:
+        if self.tasks:
+            await asyncio.wait(self.tasks, timeout=seconds)
+
+
+class _AsyncioSignal:
+    """Its time limit cancels no task. Otherwise it could swallow a cancellation that comes at the same moment."""
+
+    def __init__(self, loop: asyncio.AbstractEventLoop) -> None:
+        self._loop = loop
+        self._is_set = False
+        self._waiter: asyncio.Future[None] | None = None
+
+    def set(self) -> None:
+        self._is_set = True
+        self._wake()
+
+    async def wait(self, seconds: float) -> bool:
+        if not self._is_set:
+            self._waiter = self._loop.create_future()
+            timer = self._loop.call_later(seconds, self._wake) if seconds < math.inf else None
+            try:
+                await self._waiter
+            finally:
+                if timer:
+                    timer.cancel()
+        return self._is_set
+
+    def _wake(self) -> None:
+        if self._waiter and not self._waiter.done():
+            self._waiter.set_result(None)
+
+
+@dataclass(frozen=True)
+class _Trio(_EventLoop):
+    token: Any
+    spawn_system_task: Callable[[Work[None]], object]
+
+    def signal(self) -> Signal:
+        return _TrioSignal()
+
+    def start(self, work: Work[None]) -> None:
+        self.spawn_system_task(work)
+
+    async def shield(self, work: Work[T]) -> T:
+        with anyio.CancelScope(shield=True):
+            return await work()
+        raise AssertionError("nothing cancels this scope")
+
+    def call_soon(self, function: Callable[[], None]) -> bool:
+        try:
+            self.token.run_sync_soon(function)
+        except RuntimeError:
+            return False
+        return True
+
+    async def wait_for_background(self, seconds: float) -> None:
+        """Trio cancels its system tasks when it ends."""
+
+
+class _TrioSignal:
+    def __init__(self) -> None:
+        self._event = anyio.Event()
+
+    def set(self) -> None:
+        self._event.set()
+
+    async def wait(self, seconds: float) -> bool:
+        with anyio.move_on_after(max(seconds, 0)):
+            await self._event.wait()
+        return self._event.is_set()

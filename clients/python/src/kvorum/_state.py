@@ -1,0 +1,77 @@
+"""Keeps apart what a client has in each process and event loop.
+
+A child that used the connections of its parent would read the answers to other requests. With the parent's writers, a
+node would take the child's writes for repeats, and acknowledge them without applying them.
+"""
+
+import os
+from collections.abc import Callable
+from dataclasses import replace
+
+from ._cluster import Cluster
+from ._config import LOCAL_ENDPOINTS, Config, log
+from ._places import Places
+from ._runtime import Process, Runtime, current_process
+from ._sender import Sender
+
+_TURNS = 256
+
+
+class LocalState:
+    """All that must not outlive the process or the event loop that has made it."""
+
+    def __init__(self, cluster: Cluster, runtime: Runtime) -> None:
+        self.sender = Sender(cluster, runtime)
+        self._turns: dict[int, Places] = {}
+
+    def turn_at(self, key: str) -> Places:
+        """The transactions that conflict at a key run one at a time. Some keys share a turn."""
+        return self._turns.setdefault(hash(key) % _TURNS, Places(1, self.sender.runtime))
+
+
+class ClientState:
+    def __init__(self, config: Config | None, find_runtime: Callable[[], Runtime]) -> None:
+        if config and config.endpoints is LOCAL_ENDPOINTS and os.environ.get("KVORUM_ENDPOINTS", "").strip():
+            log.warning("this Config has the endpoints of kv local: only Config.from_env() reads KVORUM_ENDPOINTS")
+        config = config or Config.from_env()
+        self.cluster = Cluster(config)
+        self.is_closed = False
+        self._config = replace(config, endpoints=list(config.endpoints), headers=dict(config.headers))
+        self._find_runtime = find_runtime
+        self._locals: dict[tuple[Process, Runtime], LocalState] = {}
+
+    def __reduce__(self) -> tuple[object, ...]:
+        """A copy is a new client with the same configuration."""
+        return ClientState, (self._config, self._find_runtime)
+
+    def local(self) -> LocalState:
+        """Returns the state of the caller's process and event loop. Each call of the application asks anew."""
+        process, runtime = owner = current_process(), self._find_runtime()
+        local = self._locals.get(owner)
+        if not local:
+            self._close_orphans(process)
+            local = self._locals.setdefault(owner, LocalState(self.cluster, runtime))
+            if self.is_closed:
+                local.sender.close()
+        return local
+
+    async def close(self) -> None:
+        self.is_closed = True
+        own = self.local().sender
+        for local in self._locals.copy().values():
+            if local.sender.process == own.process:
+                local.sender.close()
+        await own.runtime.wait_for_background(self.cluster.timeout)
+
+    def _close_orphans(self, own_process: Process) -> None:
+        """Closes the sockets of event loops that have ended, and this process's copies of its parent's sockets.
+
+        The parent's state is kept. If its tasks were collected, they would remove their sockets from the parent's
+        event loop, whose selector a child shares.
+        """
+        for (process, runtime), local in self._locals.copy().items():
+            if process != own_process:
+                local.sender.pool.close()
+            elif not runtime.call_soon(lambda: None):
+                local.sender.pool.close()
+                self._locals.pop((process, runtime), None)

@@ -1,0 +1,123 @@
+"""The runtime of the blocking client.
+
+It uses only primitives that are written in C, because an interrupt can leave those of `threading` locked. It looks
+them up at each use, so that gevent may patch them after a client was made.
+"""
+
+import _thread
+import select
+import socket
+import time
+from collections.abc import Callable, Coroutine, Sequence
+from dataclasses import dataclass
+from typing import Any, Generic, TypeVar, cast
+
+from ._interrupts import raise_interrupt
+from ._runtime import AddressInfo, Runtime, Signal, Work
+
+T = TypeVar("T")
+
+
+def finish(coroutine: Coroutine[Any, Any, T]) -> T:
+    """Runs a coroutine that never suspends."""
+    try:
+        coroutine.send(None)
+    except StopIteration as end:
+        raise_interrupt(end)
+        return cast(T, end.value)
+    raise AssertionError("a blocking call has suspended")
+
+
+@dataclass(frozen=True)
+class Threads(Runtime):
+    def signal(self) -> Signal:
+        return _ThreadSignal()
+
+    def start(self, work: Work[None]) -> None:
+        _thread.start_new_thread(lambda: finish(work()), ())
+
+    async def shield(self, work: Work[T]) -> T:
+        """Moves the work to another thread, as signal handlers run only in the main one."""
+        job = _Job(work)
+        try:
+            try:
+                self.start(job.run)
+            except RuntimeError as error:
+                raise_interrupt(error)
+                return await work()
+            await job.wait()
+        except BaseException:
+            if not job.claim():
+                await job.wait()
+            raise
+        return job.result()
+
+    async def let_others_run(self) -> None:
+        time.sleep(0)
+
+    async def wait_for_socket(self, sock: socket.socket, seconds: float, *, to_write: bool) -> bool:
+        if not hasattr(select, "poll"):  # on Windows, or with eventlet
+            readers, writers = ([], [sock]) if to_write else ([sock], [])
+            return any(select.select(readers, writers, [sock], seconds))
+        poll = select.poll()
+        poll.register(sock, select.POLLOUT if to_write else select.POLLIN)
+        return bool(poll.poll(seconds * 1000))
+
+    async def resolve(self, host: str, port: int, seconds: float) -> Sequence[AddressInfo]:
+        """Only the system's resolver limits the time."""
+        return socket.getaddrinfo(host, port, type=socket.SOCK_STREAM)
+
+    def call_soon(self, function: Callable[[], None]) -> bool:
+        function()
+        return True
+
+    async def wait_for_background(self, seconds: float) -> None:
+        """The threads end by themselves, and don't keep the process alive."""
+
+
+class _ThreadSignal:
+    def __init__(self) -> None:
+        self._is_set = False
+        self._gate = _thread.allocate_lock()
+        self._gate.acquire()
+
+    def set(self) -> None:
+        self._is_set = True
+        try:
+            self._gate.release()
+        except RuntimeError as error:  # it was set before
+            raise_interrupt(error)
+
+    async def wait(self, seconds: float) -> bool:
+        if not self._is_set and seconds > 0:
+            self._gate.acquire(timeout=seconds if seconds < _thread.TIMEOUT_MAX else -1)
+        return self._is_set
+
+
+class _Job(Generic[T]):
+    """Work for another thread. An interrupted caller can't know whether that thread has started, so both claim it."""
+
+    def __init__(self, work: Work[T]) -> None:
+        self._work = work
+        self._claim = _thread.allocate_lock()
+        self._ended = _ThreadSignal()
+        self._error: BaseException | None = None
+
+    def claim(self) -> bool:
+        return self._claim.acquire(blocking=False)
+
+    async def run(self) -> None:
+        if self.claim():
+            try:
+                self._result = await self._work()
+            except BaseException as error:
+                self._error = error
+            self._ended.set()
+
+    async def wait(self) -> None:
+        await self._ended.wait(_thread.TIMEOUT_MAX)
+
+    def result(self) -> T:
+        if self._error:
+            raise self._error
+        return self._result

@@ -188,6 +188,8 @@ class AsyncKeyspace:
         try:
             if defect := find_defect(operation):
                 raise defect
+            if self._state.cluster.join_calls and not stale and not idempotency_key:  # a line can have neither
+                return await local.joiner_of(self._name).send(operation)
             call = to_call(operation, self._name)
             if stale:
                 call.query["consistency"] = "stale"

@@ -40,6 +40,7 @@ class Cluster:
     def __init__(self, config: Config) -> None:
         self.timeout = to_seconds(config.timeout)
         self.max_calls = config.max_calls
+        self.join_calls = config.join_calls
         if not 0 < self.timeout < math.inf or self.max_calls < 1:
             raise ValueError("timeout must be above 0 and finite, and max_calls at least 1")
         if isinstance(config.endpoints, str) or not config.endpoints:

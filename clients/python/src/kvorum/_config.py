@@ -36,6 +36,8 @@ class Config:
     """The number of calls under way; further ones wait. Joined calls count as one; watches and locks don't count."""
     headers: Mapping[str, str] = field(default_factory=dict, repr=False)
     """Further headers for each request, such as the key of a gateway or another `User-Agent`."""
+    join_calls: bool = True
+    """Whether concurrent calls for a shard are sent together, as one batch."""
 
     @classmethod
     def from_env(cls) -> Config:

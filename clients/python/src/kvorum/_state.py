@@ -10,6 +10,7 @@ from dataclasses import replace
 
 from ._cluster import Cluster
 from ._config import LOCAL_ENDPOINTS, Config, log
+from ._joiner import Joiner
 from ._places import Places
 from ._runtime import Process, Runtime, current_process
 from ._sender import Sender
@@ -23,6 +24,10 @@ class LocalState:
     def __init__(self, cluster: Cluster, runtime: Runtime) -> None:
         self.sender = Sender(cluster, runtime)
         self._turns: dict[int, Places] = {}
+        self._joiners: dict[str, Joiner] = {}
+
+    def joiner_of(self, keyspace: str) -> Joiner:
+        return self._joiners.get(keyspace) or self._joiners.setdefault(keyspace, Joiner(self.sender, keyspace))
 
     def turn_at(self, key: str) -> Places:
         """The transactions that conflict at a key run one at a time. Some keys share a turn."""

@@ -1,0 +1,84 @@
+"""Joins the concurrent calls of a keyspace into batches."""
+
+import time
+from functools import partial
+
+from ._allowance import Allowance
+from ._endpoint import Endpoint
+from ._interrupts import raise_interrupt
+from ._lane import JoinedCall, Lane
+from ._operations import Entry, Operation, Put, to_bytes, to_call
+from ._routes import Routes
+from ._sender import Sender
+from ._single import send_single
+
+_MAX_VALUE_BYTES = 4 << 10  # a larger value gains little, and would hold up the other lines
+
+
+class Joiner:
+    """A node answers a batch in order, so a slow line holds up the others.
+
+    Therefore each shard has a lane for its reads and one for its writes. Calls go alone while their shard is unknown.
+    """
+
+    def __init__(self, sender: Sender, keyspace: str) -> None:
+        self._sender = sender
+        self._keyspace = keyspace
+        self._routes = Routes(sender, keyspace)
+        self._allowance = Allowance(sender)
+        self._lanes: dict[tuple[int, bool], Lane] = {}
+        self._callers: set[object] = set()
+
+    async def send(self, operation: Operation) -> Entry | None:
+        """Returns None for a missing key, and raises any other `Failure`."""
+        caller = object()
+        deadline = time.monotonic() + self._sender.cluster.timeout
+        try:
+            self._callers.add(caller)
+            lane = self._lane_for(operation) if len(self._callers) > 1 else None
+            if not lane:
+                entry = await self._send_alone(operation, deadline, None)
+            elif isinstance(operation, Put) and len(operation.value) > _MAX_VALUE_BYTES:
+                entry = await self._send_alone(operation, deadline, lane.leader)
+            elif lane.is_free():
+                entry = await lane.run_alone(partial(self._send_alone, operation, deadline, lane.leader))
+            else:
+                entry = await self._send_joined(operation, deadline, lane)
+        finally:
+            self._callers.discard(caller)
+        self._allowance.note_served()
+        return entry
+
+    def _lane_for(self, operation: Operation) -> Lane | None:
+        if self._allowance.is_paused():
+            return None
+        try:
+            shard = self._routes.shard_of(to_bytes(operation.key))
+        except RuntimeError as error:
+            raise_interrupt(error)
+            return None
+        if not shard:
+            return None
+        name = shard.id, operation.is_write
+        lane = self._lanes.get(name) or self._lanes.setdefault(
+            name, Lane(self._sender, self._keyspace, self._allowance)
+        )
+        lane.leader = shard.leader
+        return lane
+
+    async def _send_alone(self, operation: Operation, deadline: float, leader: Endpoint | None) -> Entry | None:
+        call = to_call(operation, self._keyspace)
+        call.deadline = deadline
+        call.leader = leader
+        return await send_single(self._sender, operation, call)
+
+    async def _send_joined(self, operation: Operation, deadline: float, lane: Lane) -> Entry | None:
+        call = JoinedCall(operation, deadline, self._sender.runtime.signal())
+        await lane.run_joined(call)
+        if call.must_go_alone():
+            if call.failure and not call.failure.may_be_due_to_one_line():
+                self._allowance.pause()  # a proxy may allow no batches, or the user may lack the right to some keys
+            return await self._send_alone(operation, deadline, lane.leader)
+        if failure := call.own_failure():
+            raise failure
+        return call.entry

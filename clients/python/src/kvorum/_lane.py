@@ -1,0 +1,193 @@
+"""Gathers the calls that may share a batch, and sends them in the background.
+
+No caller sends for others, so a cancellation or an interrupt hits only its own call. The lane has no lock, which an
+interrupt could leave taken: a call belongs to the thread that removes it from the queue, in one atomic step.
+"""
+
+import time
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
+from functools import partial
+from typing import TypeVar
+
+from ._allowance import Allowance
+from ._endpoint import Endpoint
+from ._failure import refusal
+from ._interrupts import raise_interrupt
+from ._lines import Line, send_lines
+from ._operations import Operation
+from ._runtime import Signal
+from ._sender import Sender
+
+T = TypeVar("T")
+
+_PATIENCE = 0.01  # how long calls wait for the latest request; it doubles with each further batch under way
+_MAX_DOUBLINGS = 7
+_MAX_BACKLOG_BATCHES = 4  # up to so many under way, a full batch leaves without waiting
+_GATHERER_LEASE = 1
+
+
+class JoinedCall(Line):
+    def __init__(self, operation: Operation, deadline: float, ended: Signal) -> None:
+        super().__init__(operation)
+        self.deadline = deadline
+        self.ended = ended
+        self.has_ended = False
+
+    def end(self) -> None:
+        self.has_ended = True
+        self.ended.set()
+
+    def must_go_alone(self) -> bool:
+        """Whether it has ended without being sent, or its batch was rejected as a whole. Nothing of it was done."""
+        if not self.failure:
+            return not self.entry
+        is_rejected = self.failure.status != 0 and not self.failure.key and not self.failure.is_transient()
+        return is_rejected and not self.in_doubt
+
+
+@dataclass(eq=False)
+class _Request:
+    began: float
+    has_ended: bool = False
+
+
+@dataclass
+class _Gatherer:
+    """The thread or task that will send the next batch. Its lease runs out if the application cancels it."""
+
+    alarm: Signal
+    active_until: float
+
+
+class Lane:
+    """Calls gather while the lane's latest request is under way, but don't wait long for a slow one."""
+
+    def __init__(self, sender: Sender, keyspace: str, allowance: Allowance) -> None:
+        self.leader: Endpoint | None = None
+        self._sender = sender
+        self._keyspace = keyspace
+        self._allowance = allowance
+        self._queue: dict[JoinedCall, bool] = {}
+        self._latest = _Request(0, has_ended=True)
+        self._batches: set[_Request] = set()
+        self._gatherer = _Gatherer(sender.runtime.signal(), 0)
+
+    def is_free(self) -> bool:
+        """Whether a new call has nothing to wait for."""
+        return self._latest.has_ended and not self._queue and not self._batches
+
+    async def run_alone(self, send: Callable[[], Awaitable[T]]) -> T:
+        """Other calls gather meanwhile."""
+        request = _Request(time.monotonic())
+        try:
+            self._latest = request
+            return await send()
+        finally:
+            request.has_ended = True
+            self._gatherer.alarm.set()
+
+    async def run_joined(self, call: JoinedCall) -> None:
+        """Returns when the call has ended."""
+        try:
+            self._queue[call] = True
+            self._ensure_gatherer()
+            if await call.ended.wait(self._sender.time_to_start(call.deadline)):
+                return
+            if self._queue.pop(call, False):
+                call.failure = refusal("the call has waited too long behind others for its shard")
+            elif not await call.ended.wait(call.deadline + 1 - time.monotonic()):  # a resolver may block a thread
+                _abort(call, "its batch has not ended in time")
+        finally:
+            call.is_abandoned = True
+            self._queue.pop(call, False)
+
+    def _ensure_gatherer(self) -> None:
+        """An interrupt or a race may lead to two gatherers, which does no harm."""
+        if self._gatherer.active_until > time.monotonic():
+            if len(self._queue) == self._allowance.lines():
+                self._gatherer.alarm.set()
+            return
+        gatherer = _Gatherer(self._sender.runtime.signal(), time.monotonic() + _GATHERER_LEASE)
+        try:
+            self._sender.runtime.start(partial(self._gather_and_send, gatherer))
+            self._gatherer = gatherer
+        except RuntimeError as error:  # no thread can start
+            raise_interrupt(error)
+            self._allowance.pause()
+            self._dissolve()
+
+    async def _gather_and_send(self, gatherer: _Gatherer) -> None:
+        while True:
+            gatherer.alarm = self._sender.runtime.signal()
+            gatherer.active_until = time.monotonic() + _GATHERER_LEASE
+            if not self._queue or self._is_due():
+                break
+            await gatherer.alarm.wait(_PATIENCE)
+        gatherer.active_until = 0  # a call that is not taken now starts the next gatherer
+        if self._allowance.is_paused() or self._sender.pool.is_closed:
+            self._dissolve()
+        elif calls := self._take():
+            await self._send(calls)
+        elif self._queue:
+            self._ensure_gatherer()
+
+    def _is_due(self) -> bool:
+        """A lane gets further requests only while places are spare. Otherwise a slow shard would take them all."""
+        under_way = len(self._batches)
+        if self._latest.has_ended and not under_way:
+            return True
+        patience = _PATIENCE * 2 ** min(max(under_way - 1, 0), _MAX_DOUBLINGS)
+        is_overdue = time.monotonic() - self._latest.began >= patience
+        is_full = len(self._queue) >= self._allowance.lines() and under_way < _MAX_BACKLOG_BATCHES
+        if not (self._latest.has_ended or is_overdue or is_full):
+            return False
+        return not under_way or self._sender.places.is_half_free()
+
+    def _take(self) -> list[JoinedCall]:
+        """A batch has the earliest deadline of its calls, so it takes only calls whose deadlines are close."""
+        calls: list[JoinedCall] = []
+        written = set()
+        max_lines = self._allowance.lines()
+        for call in self._queue.copy():
+            if len(calls) == max_lines or (
+                calls and call.deadline - calls[0].deadline > self._sender.cluster.timeout / 20
+            ):
+                break
+            if not self._queue.pop(call, False):
+                continue
+            if call.key in written:  # a batch with a writer has each key once
+                call.end()
+                continue
+            calls.append(call)
+            if call.operation.is_write:
+                written.add(call.key)
+        return calls
+
+    async def _send(self, calls: list[JoinedCall]) -> None:
+        request = self._latest = _Request(time.monotonic())
+        self._batches.add(request)
+        try:
+            if self._queue:
+                self._ensure_gatherer()
+            deadline = min([call.deadline for call in calls])
+            await send_lines(self._sender, self._keyspace, list(calls), deadline=deadline, leader=self.leader)
+            await self._sender.runtime.let_others_run()  # the callers that come back at once get into the next batch
+        finally:
+            for call in calls:
+                if not call.has_ended:
+                    _abort(call, "the task that sent its batch was cancelled")
+            self._batches.discard(request)
+            request.has_ended = True
+            self._gatherer.alarm.set()
+
+    def _dissolve(self) -> None:
+        for call in self._queue.copy():
+            if self._queue.pop(call, False):
+                call.end()
+
+
+def _abort(call: JoinedCall, reason: str) -> None:
+    call.failure = refusal(reason)
+    call.in_doubt = call.operation.is_write
+    call.end()

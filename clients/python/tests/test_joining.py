@@ -1,0 +1,251 @@
+"""Concurrent calls share batches, and each keeps its own result, error, deadline and cancellation."""
+
+import _thread
+import asyncio
+import random
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+
+import pytest
+from conftest import answer, give_up, wait_until
+from store import Store, problem, rows_answer
+
+import kvorum
+from kvorum import _lane, _routes
+from kvorum._routes import partition_hash
+
+KEYS = [[key for n in range(400) if partition_hash((key := f"k{n}").encode()) >> 31 == shard] for shard in range(2)]
+"""For each of the two shards of the store."""
+HELD = b"1000"
+
+
+@pytest.fixture
+def store(serve):
+    return serve(Store())
+
+
+@pytest.fixture
+def threads():
+    with ThreadPoolExecutor(64) as pool:
+        yield pool
+
+
+def joiner_of(shop):
+    [local] = shop._inner._state._locals.values()
+    return local.joiner_of("default")
+
+
+def queued_calls(shop):
+    return sum(len(lane._queue) for lane in joiner_of(shop)._lanes.copy().values())
+
+
+def batches(store):
+    return [request for request in store.requests if request["method"] == "POST"]
+
+
+class Gate:
+    """Holds a write of the first shard at the store, so that later writes of that shard gather until it opens."""
+
+    def __init__(self, shop, store, threads):
+        self._shop, self._threads, self._opened = shop, threads, threading.Event()
+        self.on_batch = lambda request, apply: apply()
+        while not joiner_of(shop)._routes._shards:
+            list(threads.map(shop.get, KEYS[0]))
+        store.requests.clear()
+        store.intercept = self._intercept
+        for count, key in enumerate(KEYS[0][-2:], 1):  # a call without any other doesn't look for its lane
+            threads.submit(shop.put, key, HELD)
+            wait_until(lambda count=count: len(store.requests) == count)
+
+    def _intercept(self, request, apply):
+        if request["body"] == HELD:
+            self._opened.wait()
+        return self.on_batch(request, apply) if request["method"] == "POST" else apply()
+
+    def gather(self, *calls):
+        """Returns the futures of the calls, when all wait in this order."""
+        futures = []
+        for call in calls:
+            count = queued_calls(self._shop) + 1
+            futures.append(self._threads.submit(*call))
+            wait_until(lambda count=count: queued_calls(self._shop) == count)
+        return futures
+
+    def open(self):
+        self._opened.set()
+
+
+@pytest.fixture
+def shop(connect, store):
+    shop = connect(store.config)
+    shop.get("first")
+    return shop
+
+
+@pytest.fixture
+def gate(shop, store, threads, monkeypatch):
+    """The lanes are patient, and the batches may have any size, so that the speed of the machine doesn't matter."""
+    monkeypatch.setattr(_routes, "_REFRESH_INTERVAL", 0.5)
+    gate = Gate(shop, store, threads)
+    monkeypatch.setattr(_lane, "_PATIENCE", 30)
+    monkeypatch.setattr(_lane, "_GATHERER_LEASE", 60)
+    monkeypatch.setattr(joiner_of(shop)._allowance, "lines", lambda: 256)
+    yield gate
+    gate.open()
+
+
+@pytest.mark.parametrize(
+    ("key", "expected"),
+    [
+        (b"", 0),
+        (b"test", 0xBA6BD213),
+        (b"Hello, world!", 0xC0363E43),
+        (b"The quick brown fox jumps over the lazy dog", 0x2E4FF723),
+        (b"a{test}b{c}", 0xBA6BD213),
+    ],
+)
+def test_the_hash_is_murmur3_of_the_tag_or_the_key(key, expected):
+    assert partition_hash(key) == expected
+
+
+def test_joined_calls_keep_their_own_results(shop, store, gate):
+    a, b, c, d = KEYS[0][:4]
+    put, add, delete, failed = gate.gather(
+        (shop.put, a, "x"), (shop.add, b, 5), (shop.delete, c), (lambda: shop.put(d, "", if_exists=True),)
+    )
+    gate.open()
+    assert (f'"{put.result()}"', add.result(), delete.result()) == (store.entries[a]["etag"], 5, False)
+    assert (type(failed.exception()), failed.exception().key) == (kvorum.ConditionFailedError, d)
+    assert [len(batch["lines"]) for batch in batches(store)] == [4]
+
+
+def test_only_the_lines_that_may_have_been_applied_are_unknown(shop, gate):
+    rows = [problem(504, "outcome-unknown"), problem(503, "busy"), {"status": 200, "value": "1"}, {"failed": 2}]
+    script = iter([rows_answer(rows), answer("507 disk-full")])
+    gate.on_batch = lambda *_: next(script)
+    unknown, refused, added = gate.gather(*((shop.add, key) for key in KEYS[0][:3]))
+    gate.open()
+    assert isinstance(unknown.exception(), kvorum.OutcomeUnknownError)
+    assert refused.result() == added.result() == 1  # the refused one has gone alone
+
+
+@pytest.mark.parametrize("rejection", ["403 forbidden", "405 proxy", "400 bad-body", "413 proxy"])
+def test_the_calls_of_a_rejected_batch_go_alone(rejection, shop, gate):
+    gate.on_batch = lambda *_: answer(rejection)
+    adds = gate.gather(*((shop.add, key) for key in KEYS[0][:5]))
+    gate.open()
+    assert [add.result() for add in adds] == [1] * 5
+
+
+def test_a_cancelled_call_is_not_sent_and_the_others_are(shop, store, gate):
+    [other] = gate.gather((shop.add, KEYS[0][0]))
+    give_up(lambda: shop.add(KEYS[0][1]), lambda: queued_calls(shop) == 2)
+    gate.open()
+    assert other.result() == 1
+    assert KEYS[0][1] not in store.entries
+
+
+def test_a_call_that_is_cancelled_under_way_is_not_repeated(shop, store, gate, threads):
+    cancelled = threading.Event()
+    gate.on_batch = lambda _, apply: apply() if cancelled.is_set() else cancelled.wait() and answer("503 busy")
+    [other] = gate.gather((shop.add, KEYS[0][0]))
+    threads.submit(lambda: (wait_until(lambda: queued_calls(shop) == 2), gate.open()))
+    give_up(lambda: shop.add(KEYS[0][1]), lambda: batches(store))
+    cancelled.set()
+    assert other.result() == 1
+    assert [len(batch["lines"]) for batch in batches(store)] == [2, 1]
+
+
+def test_a_slow_shard_holds_up_no_other_shard_and_no_read(shop, gate):
+    waiting = gate.gather(*((shop.add, key) for key in KEYS[0][:3]))
+    assert shop.add(KEYS[1][0]) == 1
+    assert shop.get(KEYS[0][0]) is None
+    assert queued_calls(shop) == len(waiting)
+
+
+def test_calls_go_alone_after_a_rate_limit(shop, store, gate, threads):
+    gate.on_batch = lambda _, apply: answer("429 rate-limited") if len(batches(store)) == 1 else apply()
+    [add] = gate.gather((shop.add, KEYS[0][0]))
+    gate.open()
+    assert add.result() == 1
+    list(threads.map(shop.add, KEYS[0]))
+    assert len(batches(store)) == 2
+
+
+@pytest.mark.parametrize("connect", ["blocking"], indirect=True)
+def test_calls_go_alone_if_no_thread_can_start(shop, store, gate, monkeypatch):
+    def refuse(*_):
+        raise RuntimeError("can't start new thread")
+
+    monkeypatch.setattr(_thread, "start_new_thread", refuse)
+    assert shop.add(KEYS[0][0]) == 1
+    assert not batches(store)
+
+
+def test_each_add_counts_once_although_answers_are_lost(shop, store, threads):
+    def lose_some(_, apply):
+        text = apply()
+        return generator.choice([text] * 8 + [answer("break"), text[:-5].replace("keep-alive", "close")])
+
+    generator, sums = random.Random(0), {}
+    store.intercept = lose_some
+    while len(batches(store)) < 30:
+        keys = generator.choices(KEYS[0][:20] + KEYS[1][:20], k=200)
+        for key, total in zip(keys, threads.map(shop.add, keys), strict=True):
+            sums.setdefault(key, []).append(total)
+    for key, totals in sums.items():
+        assert sorted(totals) == list(range(1, store.applied[key] + 1))
+
+
+@pytest.mark.parametrize(("join_calls", "mode"), [(False, "raft"), (True, "leaderless")])
+def test_calls_are_not_joined_if_that_is_turned_off_or_the_keyspace_is_leaderless(
+    join_calls, mode, connect, store, threads
+):
+    store.mode = mode
+    list(threads.map(connect(replace(store.config, join_calls=join_calls)).add, KEYS[0] + KEYS[1]))
+    assert not batches(store)
+
+
+def run_tasks(store, config, work):
+    """Runs the work when the client knows the routes."""
+
+    async def main():
+        async with kvorum.AsyncClient(config) as client:
+            shop = client.keyspace()
+            while not batches(store):
+                await asyncio.gather(*map(shop.get, KEYS[0]), return_exceptions=True)
+            await work(shop)
+
+    asyncio.run(main())
+
+
+def test_a_burst_after_a_quiet_time_makes_only_a_small_debt(store):
+    async def work(shop):
+        await asyncio.sleep(2)  # the client forgets how many calls were served
+        store.requests.clear()
+        await asyncio.gather(*map(shop.add, KEYS[0]))
+
+    run_tasks(store, store.config, work)
+    served = 0
+    for request in store.requests:
+        assert len(request["lines"]) <= 2 + served // 4
+        served += len(request["lines"])
+
+
+def test_the_calls_for_a_frozen_shard_end_in_time_and_leave_places_for_others(store):
+    async def add_timed(shop, key):
+        began = time.monotonic()
+        with pytest.raises(kvorum.KvorumError):
+            await shop.add(key)
+        return time.monotonic() - began
+
+    async def work(shop):
+        store.intercept = lambda request, apply: "silence" if request["lines"][0]["key"] in KEYS[0] else apply()
+        stuck = asyncio.gather(*(add_timed(shop, key) for key in KEYS[0]))
+        while not stuck.done():
+            await shop.add(KEYS[1][0])
+        assert 4 <= min(stuck.result()) <= max(stuck.result()) < 12
+
+    run_tasks(store, replace(store.config, timeout=6, max_calls=8), work)

@@ -15,6 +15,14 @@ def shop():
         yield shop
 
 
+def test_settings():
+    config = kvorum.Config.from_env()
+    config.timeout = 5
+    client = kvorum.Client(config)
+    with client:
+        assert client.keyspace().get("missing") is None
+
+
 def test_conditions(shop):
     shop.put("color", "red", ttl=3600)
     if color := shop.get("color"):

@@ -151,7 +151,7 @@ class Sender:
     def _hold_back(self, call: Call, endpoint: Endpoint, failure: Failure, pause: float) -> None:
         free_at = call.not_before[endpoint] = time.monotonic() + max(failure.retry_after, pause)
         if failure.is_rate_limit():
-            self.rate_limited_until = free_at
+            self.rate_limited_until = max(self.rate_limited_until, free_at)
             if call.outwaits_rate_limits:
                 call.deadline = max(call.deadline, free_at + self.cluster.timeout)
 

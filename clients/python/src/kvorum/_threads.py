@@ -78,15 +78,19 @@ class Threads(Runtime):
 class _ThreadSignal:
     def __init__(self) -> None:
         self._is_set = False
+        self._has_opened = False  # a flag of its own, so that a second try completes a `set` that was interrupted
         self._gate = _thread.allocate_lock()
         self._gate.acquire()
 
     def set(self) -> None:
+        if self._has_opened:
+            return
         self._is_set = True
         try:
             self._gate.release()
-        except RuntimeError as error:  # it was set before
+        except RuntimeError as error:  # another thread was faster
             raise_interrupt(error)
+        self._has_opened = True
 
     async def wait(self, seconds: float) -> bool:
         if not self._is_set and seconds > 0:

@@ -12,6 +12,7 @@ import kvorum
 CONFIG = replace(kvorum.Config.from_env(), timeout=60)
 ACCOUNTS = [f"python/account/{i}" for i in range(8)]
 COUNTER = "python/counter"
+JOINED = [f"python/joined/{i}" for i in range(32)]
 
 
 def rounds():
@@ -42,6 +43,15 @@ async def task(shop):
     return acknowledged
 
 
+async def joined_adds(shop):
+    acknowledged = Counter()
+    for _ in rounds():
+        sums = await asyncio.gather(*map(shop.add, JOINED))
+        acknowledged.update(JOINED)
+        assert sums == [acknowledged[key] for key in JOINED]
+    return acknowledged
+
+
 async def count_changes(events):
     count = 0
     while (event := await anext(events)).type == "put":
@@ -53,7 +63,7 @@ async def main(blocking):
     async with kvorum.AsyncClient(CONFIG) as client, client.keyspace().watch(COUNTER, all_changes=True) as events:
         shop, watched, expected = client.keyspace(), asyncio.create_task(count_changes(events)), Counter()
         threads = [asyncio.to_thread(thread, blocking) for _ in range(2)]
-        for acknowledged in await asyncio.gather(task(shop), task(shop), *threads):
+        for acknowledged in await asyncio.gather(task(shop), task(shop), joined_adds(shop), *threads):
             expected.update(acknowledged)
         assert {entry.key: int(entry.value) async for entry in shop.scan("python/")} == dict(expected)
         await shop.delete(COUNTER)

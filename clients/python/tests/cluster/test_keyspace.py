@@ -62,6 +62,26 @@ def test_a_leaderless_keyspace_takes_writes(connect, key):
     assert carts.get(key).text == "tea"
 
 
+@pytest.mark.parametrize("keyspace", ["default", "carts"])
+def test_concurrent_calls_have_the_results_of_single_ones(keyspace, connect, key):
+    def use(own):
+        etag = shop.put(own, own, ttl=3600)
+        entry = shop.get(own)
+        assert (entry.value, entry.etag) == (own, etag)
+        assert 3000 < entry.ttl <= 3600
+        if keyspace == "default":
+            assert shop.touch(own, math.inf, if_match=etag)
+            with pytest.raises(kvorum.NotDoneError, match="not-a-number"):
+                shop.add(own)
+            assert shop.delete(own)
+            assert shop.get(own) is None
+            assert shop.add(own, 7) == 7
+
+    shop = connect(CONFIG, keyspace)
+    with ThreadPoolExecutor(32) as threads:
+        list(threads.map(use, [key.encode() + bytes([byte]) for byte in range(256)]))
+
+
 def test_a_scan_spans_pages(shop, key):
     keys = [f"{key}{i:04}" for i in range(2100)]
     shop.batch(Put(each, "") for each in keys)

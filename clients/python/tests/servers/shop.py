@@ -1,6 +1,7 @@
 """A web application that makes its clients when it is imported, and uses them at once, as many applications do.
 
-GET /get/KEY returns the value, and GET /add/KEY the sum. Each answer begins with the id of the worker's process.
+GET /get/KEY returns the value, and GET /add/KEY the sum. GET /lock/KEY also adds 1, but by a read and a write under a
+lock. Each answer begins with the id of the worker's process.
 """
 
 import asyncio
@@ -23,7 +24,12 @@ else:
 
 def wsgi(environ, start_response):
     _, action, key = environ["PATH_INFO"].split("/", 2)
-    result = shop.get(key).text if action == "get" else shop.add(key)
+    if action == "lock":
+        with shop.lock(key + "/lock", ttl=120):
+            result = int(shop.get(key).text) + 1
+            shop.put(key, str(result))
+    else:
+        result = shop.get(key).text if action == "get" else shop.add(key)
     start_response("200 OK", [])
     return [f"{os.getpid()} {result}".encode()]
 
@@ -31,6 +37,11 @@ def wsgi(environ, start_response):
 async def asgi(scope, _, send):
     if scope["type"] == "http":
         _, action, key = scope["path"].split("/", 2)
-        result = (await async_shop.get(key)).text if action == "get" else await async_shop.add(key)
+        if action == "lock":
+            async with async_shop.lock(key + "/lock", ttl=120):
+                result = int((await async_shop.get(key)).text) + 1
+                await async_shop.put(key, str(result))
+        else:
+            result = (await async_shop.get(key)).text if action == "get" else await async_shop.add(key)
         await send({"type": "http.response.start", "status": 200})
         await send({"type": "http.response.body", "body": f"{os.getpid()} {result}".encode()})

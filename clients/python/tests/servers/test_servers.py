@@ -73,5 +73,6 @@ def test_each_get_has_its_own_value_and_each_add_counts_once(server):
             while len(workers) < 2:
                 assert time.monotonic() < deadline, "only one worker takes requests"
                 sums += threads.map(visit, users)
+            sums += threads.map(lambda _: int(ask("lock", "visits")), range(8))
         assert sorted(sums) == list(range(1, len(sums) + 1))
         assert client.keyspace().get(prefix + "visits").text == str(len(sums))

@@ -46,7 +46,7 @@ def _is_handler(frame: FrameType, interrupted: FrameType) -> bool:
         if value is interrupted or (type(value) is tuple and value and value[-1] is interrupted):
             return True
     code = frame.f_code
-    has_changed_arguments = not frame.f_locals.keys() >= set(code.co_varnames[: code.co_argcount])
+    has_changed_arguments = not set(code.co_varnames[: code.co_argcount]).issubset(frame.f_locals)
     return has_changed_arguments and any(
         [getattr(signal.getsignal(number), "__code__", None) is code for number in signal.valid_signals()]
     )

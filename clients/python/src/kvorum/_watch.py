@@ -141,7 +141,7 @@ class AsyncWatch:
             self._events.append(event)
         if not cursor or cursor == self._cursor:
             return
-        if self._cursor == "start" and not (event and event.type == "listed"):
+        if self._cursor == "start" and event and event.type != "listed":
             self._list_cursor = cursor
             return
         self._cursor = cursor

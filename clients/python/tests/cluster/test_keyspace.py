@@ -56,28 +56,27 @@ def test_conditions_ttls_and_counters(shop, key):
     assert [shop.delete(key), shop.delete(key), shop.touch(key, 9)] == [True, False, False]
 
 
-def test_a_leaderless_keyspace_takes_writes(connect, key):
+def test_a_leaderless_keyspace_takes_concurrent_calls(connect, key):
     carts = connect(CONFIG, "carts")
-    carts.put(key, "tea")
-    assert carts.get(key).text == "tea"
+    keys = [f"{key}{i}" for i in range(200)]
+    with ThreadPoolExecutor(32) as threads:
+        list(threads.map(carts.put, keys, keys))
+        assert [entry.text for entry in threads.map(carts.get, keys)] == keys
 
 
-@pytest.mark.parametrize("keyspace", ["default", "carts"])
-def test_concurrent_calls_have_the_results_of_single_ones(keyspace, connect, key):
+def test_concurrent_calls_have_the_results_of_single_ones(shop, key):
     def use(own):
         etag = shop.put(own, own, ttl=3600)
         entry = shop.get(own)
         assert (entry.value, entry.etag) == (own, etag)
         assert 3000 < entry.ttl <= 3600
-        if keyspace == "default":
-            assert shop.touch(own, math.inf, if_match=etag)
-            with pytest.raises(kvorum.NotDoneError, match="not-a-number"):
-                shop.add(own)
-            assert shop.delete(own)
-            assert shop.get(own) is None
-            assert shop.add(own, 7) == 7
+        assert shop.touch(own, math.inf, if_match=etag)
+        with pytest.raises(kvorum.NotDoneError, match="not-a-number"):
+            shop.add(own)
+        assert shop.delete(own)
+        assert shop.get(own) is None
+        assert shop.add(own, 7) == 7
 
-    shop = connect(CONFIG, keyspace)
     with ThreadPoolExecutor(32) as threads:
         list(threads.map(use, [key.encode() + bytes([byte]) for byte in range(256)]))
 

@@ -1,4 +1,5 @@
 import json
+import queue
 import signal
 import threading
 import time
@@ -161,18 +162,22 @@ def connect(request, monkeypatch):
 
 
 def finish_in(portal, coroutine):
-    """An interrupt of the calling thread cancels the task, and goes on when that has ended."""
-    ended = threading.Event()
+    """The signal of `give_up` cancels the task. It is held back until the task is known."""
+    ended = queue.SimpleQueue()
 
     async def run():
         try:
             return await coroutine
         finally:
-            ended.set()
+            ended.put(None)
 
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
     task = portal.start_task_soon(run)
     try:
-        return task.result()
-    finally:
+        signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGUSR1])
+        ended.get()
+    except GivenUp:
         task.cancel()
-        ended.wait()
+        ended.get()
+        raise
+    return task.result()

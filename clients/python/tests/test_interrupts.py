@@ -8,6 +8,7 @@ import random
 import signal
 import sys
 import traceback
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
 import pytest
@@ -48,21 +49,19 @@ CALLS = pytest.mark.parametrize("call", [get, put, lock, transact])
 
 @pytest.fixture
 def store(serve):
-    return serve(Store())
+    """The garbage collector waits until the end, because Python drops an exception that comes during a finalizer."""
+    gc.disable()
+    yield serve(Store())
+    gc.enable()
+    gc.collect()
 
 
 @pytest.fixture
 def shop(store):
-    """With a single place for calls, the loss of one place shows.
-
-    The garbage collector waits until the end, because Python drops an exception that comes during a finalizer.
-    """
-    gc.disable()
+    """With a single place for calls, the loss of one place shows."""
     with kvorum.Client(replace(store.config, max_calls=1)) as client:
         client.keyspace().put("mine", "my value")
         yield client.keyspace()
-    gc.enable()
-    gc.collect()
 
 
 def interrupt_at(step, interrupt, call):
@@ -130,6 +129,29 @@ def test_signals_at_random_moments_reach_the_application(call, shop, store):
         signal.setitimer(signal.ITIMER_REAL, 0)
     get(shop)
     wait_until(lambda: not any(key.startswith("lock") for key in store.entries.copy()))
+
+
+def test_an_interrupt_of_one_joined_call_spares_the_others(store):
+    def count(key):
+        for expected in itertools.count(1):
+            assert shop.add(key) == expected
+            if is_done:
+                return
+
+    def has_batches():
+        return sum(request["method"] == "POST" for request in store.requests) > 100
+
+    generator, is_done = random.Random(0), False
+    with kvorum.Client(store.config) as client, ThreadPoolExecutor(8) as threads:
+        shop = client.keyspace()
+        counters = threads.map(count, "abcdefgh")
+        try:
+            while not has_batches():
+                for step in range(150):
+                    interrupt_at(step, generator.choice(CLASSES)(), lambda: put(shop))
+        finally:
+            is_done = True
+        list(counters)
 
 
 def test_a_lock_is_released_if_an_interrupt_hits_the_start_of_exit(shop, store):

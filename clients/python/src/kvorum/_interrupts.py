@@ -15,7 +15,7 @@ from types import FrameType
 
 def raise_interrupt(error: BaseException) -> None:
     """Raises the exception of a signal handler, if that is what has led to this error."""
-    if interrupt := find_interrupt(error):
+    if (interrupt := find_interrupt(error)) is not None:
         raise interrupt
 
 

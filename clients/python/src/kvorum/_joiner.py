@@ -54,15 +54,14 @@ class Joiner:
             return None
         try:
             shard = self._routes.shard_of(to_bytes(operation.key))
-        except RuntimeError as error:
+        except RuntimeError as error:  # no thread can start
             raise_interrupt(error)
             return None
         if not shard:
             return None
         name = shard.id, operation.is_write
-        lane = self._lanes.get(name) or self._lanes.setdefault(
-            name, Lane(self._sender, self._keyspace, self._allowance)
-        )
+        if not (lane := self._lanes.get(name)):
+            lane = self._lanes.setdefault(name, Lane(self._sender, self._keyspace, self._allowance))
         lane.leader = shard.leader
         return lane
 

@@ -149,10 +149,9 @@ class Lane:
         calls: list[JoinedCall] = []
         written = set()
         max_lines = self._allowance.lines()
+        max_spread = self._sender.cluster.timeout / 20
         for call in self._queue.copy():
-            if len(calls) == max_lines or (
-                calls and call.deadline - calls[0].deadline > self._sender.cluster.timeout / 20
-            ):
+            if len(calls) == max_lines or (calls and call.deadline - calls[0].deadline > max_spread):
                 break
             if not self._queue.pop(call, False):
                 continue

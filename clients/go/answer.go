@@ -16,6 +16,8 @@ import (
 const (
 	problemPrefix = "urn:kvorum:problem:"
 	maxBodyBytes  = 512 << 20 // more than a batch of gets returns
+
+	maxRetryAfterSeconds = 24 * 60 * 60
 )
 
 var base64URL = base64.RawURLEncoding
@@ -27,12 +29,12 @@ type answer struct {
 	body     []byte
 }
 
-func (a *answer) readBody() (err error) {
+func (a *answer) readBody(source io.Reader) (err error) {
 	if 0 <= a.ContentLength && a.ContentLength <= 1<<20 {
 		a.body = make([]byte, a.ContentLength)
-		_, err = io.ReadFull(a.Body, a.body)
+		_, err = io.ReadFull(source, a.body)
 	} else {
-		a.body, err = io.ReadAll(http.MaxBytesReader(nil, a.Body, maxBodyBytes))
+		a.body, err = io.ReadAll(http.MaxBytesReader(nil, io.NopCloser(source), maxBodyBytes))
 	}
 	return err
 }
@@ -50,6 +52,10 @@ func (a *answer) problem() *Error {
 }
 
 func (a *answer) foreign() *Error {
+	if target := a.Header.Get("Location"); target != "" && a.StatusCode/100 == 3 {
+		return a.failure(a.StatusCode, "", fmt.Sprintf(
+			"this is a redirect to %.200q, which the client doesn't follow: check the address and any proxy", target))
+	}
 	return a.failure(a.StatusCode, "", fmt.Sprintf(
 		"this is not the answer of a Kvorum node: check the address and any proxy. It begins %.200q", a.body))
 }
@@ -61,7 +67,7 @@ func (a *answer) failure(status int, problemType, detail string) *Error {
 		Status:     status,
 		Type:       strings.TrimPrefix(problemType, problemPrefix),
 		Detail:     detail,
-		retryAfter: time.Duration(min(seconds, 60)) * time.Second,
+		retryAfter: time.Duration(min(seconds, maxRetryAfterSeconds)) * time.Second,
 	}
 }
 

@@ -9,11 +9,6 @@ import (
 	"slices"
 )
 
-const (
-	maxBatchLines = 256 // for one number of a writer
-	maxBatchBytes = 1 << 20
-)
-
 // A Result belongs to the operation at the same position. Err is what a single call would return.
 type Result struct {
 	Entry
@@ -26,24 +21,29 @@ type Result struct {
 //
 // It takes either gets or writes, and checks beside both. [Keyspace.Transact] reads and writes.
 func (k *Keyspace) Atomic(ctx context.Context, ops ...Op) ([]Result, error) {
-	results, lines, err := newLines(ops)
-	if err != nil || len(ops) == 0 {
-		return nil, err
+	if len(ops) == 0 {
+		return nil, nil
 	}
-	c := k.batchCall(lines)
-	if c.isWrite && slices.ContainsFunc(ops, func(op Op) bool { return op.kind == "get" }) {
+	lines := newLines(ops)
+	for _, l := range lines {
+		if l.hasEnded {
+			return nil, l.result.Err
+		}
+	}
+	r := k.batchRequest(lines)
+	if r.isWrite && slices.ContainsFunc(ops, func(op Op) bool { return op.kind == "get" }) {
 		// A repeat would return the values of that later time.
 		return nil, errors.New("kvorum: an atomic batch takes gets or writes, not both: use Transact")
 	}
 	var aborted error
-	c.query = "atomic=true&"
-	c.read = func(a *answer) *Error {
+	r.query, r.body = []string{"atomic=true"}, bodyOf(lines)
+	r.read = func(a *answer) *Error {
 		rows, failure := a.rows(len(lines) + 1)
 		if failure != nil {
 			return failure
 		}
-		for i, line := range lines {
-			if f := line.read(a, rows[i]); f != nil && f.Type != "not-done" && f.Type != "key-not-found" {
+		for i, l := range lines {
+			if f := l.read(a, &rows[i]); f != nil && f.Type != "not-done" && f.Type != "key-not-found" {
 				aborted = cmp.Or[error](aborted, f)
 			}
 		}
@@ -52,38 +52,74 @@ func (k *Keyspace) Atomic(ctx context.Context, ops ...Op) ([]Result, error) {
 		}
 		return nil
 	}
-	if err := k.run(ctx, c); err != nil || aborted != nil {
+	if err := k.newCall(ctx, r).run(ctx); err != nil || aborted != nil {
 		return nil, cmp.Or(err, aborted)
 	}
-	return results, nil
+	return resultsOf(lines), nil
 }
 
-// Batch sends any number of operations on different keys in few requests, of which each has the
-// client's timeout. Each operation succeeds or fails by itself, so there is always a result for each.
-// The error is the first of these that is [ErrOutcomeUnknown], or else the first but [ErrNotFound].
+// Batch sends any number of operations on different keys in few requests. Each request has the client's
+// timeout, and waits for a rate limit for as long as the context allows.
+//
+// Each operation succeeds or fails by itself, so there is always a result for each. The error is the
+// first of these that is [ErrOutcomeUnknown], or else the first but [ErrNotFound].
 func (k *Keyspace) Batch(ctx context.Context, ops ...Op) ([]Result, error) {
-	results, lines, err := newLines(ops)
-	err = cmp.Or(err, requireDifferentKeys(ops))
-	for len(lines) > 0 && err == nil {
+	lines := newLines(ops)
+	unsent := slices.DeleteFunc(slices.Clone(lines), func(l *line) bool { return l.hasEnded })
+	err := requireDifferentKeys(ops)
+	for len(unsent) > 0 && err == nil {
 		count := 0
-		for size := 0; count < min(len(lines), maxBatchLines) && size < maxBatchBytes; count++ {
-			size += len(lines[count].text)
+		for size := 0; count < min(len(unsent), maxPartLines) && size < maxPartBytes; count++ {
+			size += len(unsent[count].text)
 		}
-		err, lines = k.sendLines(ctx, lines[:count]), lines[count:]
+		err, unsent = k.sendPart(ctx, unsent[:count]), unsent[count:]
 	}
-	for _, unsent := range lines {
-		unsent.result.Err = err
+	failAll(unsent, err)
+	results := resultsOf(lines)
+	return results, worstError(results)
+}
+
+// sendPart ends all the lines. It returns an error if further parts would fail in the same way.
+func (k *Keyspace) sendPart(ctx context.Context, lines []*line) error {
+	p := k.newPart(lines, deadlineOf(ctx, k.client.timeout))
+	p.onRateLimit = waitBeyondTimeout
+	err := p.run(ctx)
+	rejection := lastAttempt(err)
+	switch {
+	case rejection == nil || !rejection.mayBeDueToOneLine():
+		failAll(p.open, err)
+		return err
+	case len(p.open) == 1:
+		rejection.Key = p.open[0].key
+	case !p.inDoubt:
+		return k.sendHalves(ctx, p.open)
 	}
-	var first error
-	for _, result := range results {
-		if errors.Is(result.Err, ErrOutcomeUnknown) {
-			return results, result.Err
+	failAll(p.open, err)
+	return nil
+}
+
+// sendHalves narrows down the line for which a node has rejected a whole part.
+func (k *Keyspace) sendHalves(ctx context.Context, lines []*line) error {
+	first, second := lines[:len(lines)/2], lines[len(lines)/2:]
+	if err := k.sendPart(ctx, first); err != nil {
+		failAll(second, err)
+		return err
+	}
+	return k.sendPart(ctx, second)
+}
+
+// newLines ends the lines of invalid operations at once.
+func newLines(ops []Op) []*line {
+	lines := make([]*line, len(ops))
+	for i, op := range ops {
+		lines[i] = &line{key: op.key, isWrite: op.isWrite()}
+		if err := op.checkAsLine(); err != nil {
+			lines[i].fail(err)
+		} else {
+			lines[i].text = op.appendLine(nil)
 		}
-		if !errors.Is(result.Err, ErrNotFound) {
-			first = cmp.Or(first, result.Err)
-		}
 	}
-	return results, first
+	return lines
 }
 
 func requireDifferentKeys(ops []Op) error {
@@ -97,68 +133,28 @@ func requireDifferentKeys(ops []Op) error {
 	return nil
 }
 
-// sendLines repeats the lines that are still open, and returns why it has given up.
-func (k *Keyspace) sendLines(ctx context.Context, open []line) error {
-	c := k.batchCall(open)
-	c.read = func(a *answer) *Error {
-		rows, worst := a.rows(len(open) + 1)
-		if worst != nil {
-			return worst
+func failAll(lines []*line, err error) {
+	for _, l := range lines {
+		l.fail(err)
+	}
+}
+
+func resultsOf(lines []*line) []Result {
+	results := make([]Result, len(lines))
+	for i, l := range lines {
+		results[i] = l.result
+	}
+	return results
+}
+
+func worstError(results []Result) (first error) {
+	for _, result := range results {
+		if errors.Is(result.Err, ErrOutcomeUnknown) {
+			return result.Err
 		}
-		var again []line
-		for i, line := range open {
-			switch failure := line.read(a, rows[i]); {
-			case failure == nil || failure.isResult():
-			case failure.isTransient():
-				again = append(again, line)
-				if worst == nil || failure.mayHaveApplied() {
-					worst = failure
-				}
-			default:
-				line.result.Err = unknownIf(line.isWrite() && (c.inDoubt || failure.mayHaveApplied()), failure)
-			}
+		if !errors.Is(result.Err, ErrNotFound) {
+			first = cmp.Or(first, result.Err)
 		}
-		open, c.body = again, k.batchCall(again).body
-		return worst
 	}
-	err := k.send(ctx, c)
-	for _, line := range open {
-		line.result.Err = unknownIf(line.isWrite() && c.inDoubt, err)
-	}
-	return err
-}
-
-func (k *Keyspace) batchCall(lines []line) *call {
-	c := &call{method: http.MethodPost, path: "/kv/" + k.name, header: "Content-Type: application/x-ndjson\r\n"}
-	for _, line := range lines {
-		c.body, c.isWrite = append(c.body, line.text...), c.isWrite || line.isWrite()
-	}
-	return c
-}
-
-type line struct {
-	Op
-	text   []byte
-	result *Result
-}
-
-func newLines(ops []Op) (results []Result, lines []line, err error) {
-	results = make([]Result, len(ops))
-	for i, op := range ops {
-		text, invalid := op.line()
-		results[i].Key, lines, err = op.key, append(lines, line{op, text, &results[i]}), cmp.Or(err, invalid)
-	}
-	return results, lines, err
-}
-
-// read stores the line's result, and returns its failure.
-func (l line) read(a *answer, r row) *Error {
-	r.Key = l.key
-	*l.result = Result{Entry: r.entry()}
-	if r.Status/100 == 2 {
-		return nil
-	}
-	failure := a.failure(r.Status, r.Type, r.Detail)
-	failure.Key, l.result.Err = l.key, failure
-	return failure
+	return first
 }

@@ -1,174 +1,251 @@
 package kvorum
 
 import (
-	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
-	"strconv"
-	"strings"
+	"slices"
 	"time"
 )
 
-// A call is one request with all its attempts.
+// Nodes forget a writer or an idempotency key after about ten minutes, and would then apply a repeated
+// write again.
+const maxDoubt = 5 * time.Minute
+
+var errTooLateToRepeat = errors.New("kvorum: it is too late to repeat the write safely")
+
+// A call sends a request until it has a result. It follows the rules that ../cases.json has for all
+// clients. Use run, or else begin, then attempt and awaitRetry in turns, and end.
 type call struct {
-	method, path string
-	query        string // each parameter ends with "&"
-	header       string // each line ends with CRLF
-	body         []byte
-	leader       *endpoint // for the first attempt
-	isWrite      bool
-	isIdempotent bool // a write that may be repeated without a writer
+	request
+	keyspace *Keyspace
+	deadline time.Time
+	key      string    // for errors, if the call has one key
+	leader   *endpoint // for the first attempt
+	waits    retryAfters
 
-	// read takes each answer that isn't a node's error.
-	read func(*answer) *Error
-	// openStream, if set, takes over the connection of a watch.
-	openStream func(*conn, *answer)
-	// lockTimeout is set for the requests of a lock, which must not wait for other calls.
-	lockTimeout time.Duration
+	// singleCalls is the number of calls of the application for single keys that this call carries.
+	singleCalls int
+	// isForLock marks the requests of a lock's holder, which must not wait for other calls.
+	isForLock   bool
+	onRateLimit rateLimitPolicy
 
-	deadline   time.Time
 	maxSilence time.Duration // after it, a call that may be repeated goes to another node
-	writer     string
-	inDoubt    bool // an attempt may have been applied, and only a node's result ends that doubt
+	hasPlace   bool          // among Config.MaxCalls
+	writer     *writer
+	writerTag  string // ID.N; empty without a writer, or when a node has refused it
+	pauses     backoff
+	latest     *exchange
+	// waitsForKey is set when a transaction has locked the key. Each attempt begins at the end of the
+	// key's queue, so the next one should be long.
+	waitsForKey bool
+	// inDoubt is set while an attempt may have been applied. Only a node's result ends that doubt.
+	inDoubt          bool
+	doubtSince       time.Time
+	rateLimitedUntil time.Time
 }
 
-func (c *call) isRepeatable() bool { return !c.isWrite || c.isIdempotent || c.writer != "" }
+// A rateLimitPolicy says what a call does after a node's 429.
+type rateLimitPolicy int
 
-func (k *Keyspace) run(ctx context.Context, c *call) error {
-	err := k.send(ctx, c)
-	return unknownIf(c.inDoubt, err)
+const (
+	waitWithinTimeout rateLimitPolicy = iota
+	waitBeyondTimeout                 // only the caller's context limits the wait
+	failAtOnce
+)
+
+func (k *Keyspace) newCall(ctx context.Context, r request) *call {
+	return &call{request: r, keyspace: k, deadline: deadlineOf(ctx, k.client.timeout)}
 }
 
-// send leaves it to its caller to report c.inDoubt.
-func (k *Keyspace) send(ctx context.Context, c *call) error {
-	client := k.client
-	c.deadline = deadlineOf(ctx, cmp.Or(c.lockTimeout, client.timeout))
-	c.maxSilence = min(max(time.Until(c.deadline)/3, 500*time.Millisecond), 4*time.Second)
-	if c.lockTimeout == 0 && c.openStream == nil {
-		// A later start would likely end with an unknown outcome.
-		if err := client.calls.acquire(ctx, time.Until(c.deadline)*3/4); err != nil {
-			return fmt.Errorf("kvorum: waiting behind %d other calls: %w", cap(client.calls), err)
-		}
-		defer client.calls.release()
+func (c *call) run(ctx context.Context) error {
+	if err := c.begin(ctx); err != nil {
+		return err
 	}
-	if refused := k.writersRefusedAt.Load(); c.isRepeatable() || refused != nil && time.Since(*refused) < time.Minute {
-		return client.repeat(ctx, c)
-	}
-	w := client.writers.borrow()
-	defer client.writers.giveBack(w)
-	c.writer = w.next()
-	err := client.repeat(ctx, c)
-	if err == nil && c.writer == "" {
-		now := time.Now()
-		k.writersRefusedAt.Store(&now)
-	}
-	return err
-}
-
-// repeat follows the rules that ../cases.json has for all clients.
-func (client *Client) repeat(ctx context.Context, c *call) error {
-	var (
-		failure   *Error
-		pauses    backoff
-		pause     time.Duration
-		notBefore = map[*endpoint]time.Time{}
-	)
+	defer c.end()
 	for {
-		e, stop := client.pool.choose(c.leader), ctx.Err()
-		c.leader = nil
-		if failure != nil {
-			stop = sleepBefore(ctx, c.deadline, max(pause, time.Until(notBefore[e])))
-		}
-		if client.pool.closed.Load() {
-			stop = ErrClosed
-		}
-		if stop != nil && failure != nil {
-			return fmt.Errorf("%w: %w", stop, failure)
-		} else if stop != nil {
-			return stop
-		}
-
-		token, began := client.token.get(reloadInterval), time.Now()
-		failure = client.attempt(ctx, c, e, token)
-		if ctx.Err() != context.Canceled {
-			client.pool.report(e, began, failure)
-		}
-		c.inDoubt = failure != nil && !failure.isResult() && (c.inDoubt || c.isWrite && failure.mayHaveApplied())
-		switch {
-		case failure == nil:
+		failure := c.attempt(ctx)
+		if failure == nil {
 			return nil
-		case c.writer != "" && !c.inDoubt && failure.mayBeDueToWriter():
-			c.writer, pause = "", 0
-		case failure.Status == http.StatusUnauthorized && client.token.get(0) != token:
-			pause = 0
-		case failure.isTransient() && (c.isRepeatable() || !c.inDoubt):
-			pause, notBefore[e] = pauses.next(), time.Now().Add(failure.retryAfter)
-		default:
-			return failure
 		}
-		if failure.Type == "in-transaction" && c.lockTimeout == 0 { // each attempt begins at the end of the key's queue
-			c.maxSilence = time.Minute
+		c.setDoubt(!failure.isResult() && (c.inDoubt || c.isWrite && failure.mayHaveApplied()))
+		if err := c.awaitRetry(ctx, failure); err != nil {
+			return unknownIf(c.inDoubt, err)
 		}
 	}
 }
 
-func (client *Client) attempt(ctx context.Context, c *call, e *endpoint, token string) *Error {
-	e.attempts.Add(1)
-	defer e.attempts.Add(-1)
-	noAnswer := func(err error, unsent bool) *Error {
-		return &Error{Endpoint: e.url.String(), cause: cmp.Or(ctx.Err(), err), unsent: unsent}
+// begin takes a place among the client's calls, and a writer if the request needs one.
+func (c *call) begin(ctx context.Context) error {
+	c.maxSilence = maxSilenceBefore(c.deadline)
+	if err := c.takePlace(ctx); err != nil {
+		return err
 	}
-	conn, err := client.pool.borrow(ctx, e, min(c.maxSilence, time.Until(c.deadline)))
-	if err != nil {
-		return noAnswer(err, true)
+	if err := c.keyspace.client.reasonToStop(ctx); err != nil {
+		c.leavePlace()
+		return err
 	}
-	stopClosing := context.AfterFunc(ctx, conn.close)
-	response, err := c.send(conn, e, token)
-	a := answer{Response: response, endpoint: e.url}
-	if err == nil && c.openStream != nil && a.StatusCode == http.StatusOK && a.hasType("text/event-stream") {
-		stopClosing()
-		c.openStream(conn, &a)
+	if !c.isRepeatable() && c.keyspace.takesWriters() {
+		c.writer = c.keyspace.client.writers.borrow()
+		c.writerTag = c.writer.next()
+	}
+	return nil
+}
+
+func (c *call) end() {
+	if c.writer != nil {
+		c.keyspace.client.writers.giveBack(c.writer)
+	}
+	c.leavePlace()
+}
+
+// maxSilenceBefore leaves the time to try three nodes.
+func maxSilenceBefore(deadline time.Time) time.Duration {
+	return min(max(time.Until(deadline)/3, 500*time.Millisecond), 4*time.Second)
+}
+
+func (c *call) takePlace(ctx context.Context) error {
+	if c.hasPlace || c.isForLock || c.openStream != nil {
 		return nil
 	}
-	if err == nil {
-		err = a.readBody()
+	places := c.keyspace.client.calls
+	if err := places.acquire(ctx, maxQueueTime(c.deadline)); err != nil {
+		return fmt.Errorf("kvorum: waiting behind %d other calls: %w", cap(places), err)
 	}
-	var failure *Error
-	if err != nil {
-		failure = noAnswer(err, false)
-	} else if failure = a.problem(); failure == nil {
-		failure = c.read(&a)
+	c.hasPlace = true
+	return nil
+}
+
+func (c *call) leavePlace() {
+	if c.hasPlace {
+		c.keyspace.client.calls.release()
+		c.hasPlace = false
 	}
-	if stopClosing() && (failure == nil || !failure.isOutage()) && !response.Close {
-		client.pool.giveBack(e, conn)
+}
+
+func (c *call) isRepeatable() bool { return !c.isWrite || c.isIdempotent || c.writerTag != "" }
+
+// attempt returns nil for a success. After a failure, its caller must call setDoubt.
+func (c *call) attempt(ctx context.Context) *Error {
+	client := c.keyspace.client
+	if c.latest == nil {
+		c.latest = c.newExchange(client.pool.choose(c.leader, nil, c.waits))
 	} else {
-		conn.close()
+		c.latest = c.newExchange(client.pool.choose(nil, c.latest.endpoint, c.waits))
+	}
+	failure := c.latest.run(ctx)
+	if client.joining != nil {
+		client.joining.batchSize.learn(time.Now(), c.singleCalls, failure)
+	}
+	if failure == nil {
+		if c.writer != nil && c.writerTag == "" {
+			c.keyspace.noteWriterRefused()
+		}
+		return nil
+	}
+	if c.key != "" {
+		failure.Key = c.key
+	}
+	if failure.retryAfter > 0 {
+		if c.waits == nil {
+			c.waits = retryAfters{}
+		}
+		c.waits[c.latest.endpoint] = time.Now().Add(failure.retryAfter)
 	}
 	return failure
 }
 
-// send tells the node to give up shortly before the client would, so that its answer arrives.
-func (c *call) send(conn *conn, e *endpoint, token string) (*http.Response, error) {
-	left := time.Until(c.deadline)
-	conn.deadline, conn.maxSilence = c.deadline, min(c.maxSilence, left)
-	nodeTimeout := conn.maxSilence - min(time.Second, conn.maxSilence/4)
-	if !c.isRepeatable() {
-		conn.maxSilence, nodeTimeout = left, max(nodeTimeout, left/2)
+// newExchange tells the node to give up shortly before the client would, so that its answer arrives.
+func (c *call) newExchange(e *endpoint) *exchange {
+	client, left := c.keyspace.client, time.Until(c.deadline)
+	x := &exchange{client: client, endpoint: e, request: c.request, token: client.token(reloadInterval), deadline: c.deadline}
+	x.maxSilence = min(c.maxSilence, left)
+	if c.waitsForKey {
+		x.maxSilence = min(client.timeout, left)
 	}
-	query, header := c.query, c.header
-	if c.writer != "" {
-		query += "writer=" + c.writer + "&"
+	x.maxConnecting = x.maxSilence
+	nodeTimeout := x.maxSilence - min(time.Second, x.maxSilence/4)
+	if !c.isRepeatable() {
+		x.maxSilence, nodeTimeout = min(client.timeout, left), max(nodeTimeout, min(client.timeout, left)/2)
+	}
+	x.request.query = slices.Clip(x.request.query)
+	if c.writerTag != "" {
+		x.request.query = append(x.request.query, "writer="+c.writerTag)
 	}
 	if c.openStream == nil {
-		query += "timeout=" + millis(max(nodeTimeout, time.Millisecond))
+		x.nodeTimeout = max(nodeTimeout, time.Millisecond)
+		x.request.query = append(x.request.query, "timeout="+millis(x.nodeTimeout))
 	}
-	if token != "" {
-		header += "Authorization: Bearer " + token + "\r\n"
+	return x
+}
+
+func (c *call) setDoubt(inDoubt bool) {
+	if inDoubt && !c.inDoubt {
+		c.doubtSince = c.latest.began
 	}
-	if c.method != http.MethodGet {
-		header += "Content-Length: " + strconv.Itoa(len(c.body)) + "\r\n"
+	c.inDoubt = inDoubt
+}
+
+// awaitRetry returns nil when it is time for the next attempt, or else the error that ends the call.
+func (c *call) awaitRetry(ctx context.Context, failure *Error) error {
+	var pause time.Duration
+	switch {
+	case c.writerTag != "" && !c.inDoubt && failure.mayBeDueToWriter():
+		c.writerTag = ""
+	case failure.Status == http.StatusUnauthorized && c.keyspace.client.token(0) != c.latest.token:
+	case failure.Status == http.StatusTooManyRequests && c.onRateLimit == failAtOnce:
+		return failure
+	case failure.isTransient() && (c.isRepeatable() || !c.inDoubt):
+		pause = c.pauses.next()
+	default:
+		return failure
 	}
-	return conn.roundTrip(c.body, c.method, " ", e.url.EscapedPath(), c.path, "?", strings.TrimSuffix(query, "&"),
-		" HTTP/1.1\r\nHost: ", e.url.Host, "\r\nAccept-Encoding: identity\r\n", header, "\r\n")
+	if failure.Type == "in-transaction" && !c.isForLock {
+		c.waitsForKey = true
+	}
+	if failure.Type == "rate-limited" && c.onRateLimit == waitBeyondTimeout {
+		c.extendDeadline(ctx, time.Now().Add(max(pause, failure.retryAfter)))
+	}
+	if stop := c.wait(ctx, pause); stop != nil {
+		return &stoppedError{stop, failure}
+	}
+	return nil
+}
+
+// extendDeadline keeps a wait for a rate limit from counting against the client's timeout. Waits for
+// several nodes overlap, and count once.
+func (c *call) extendDeadline(ctx context.Context, limitedUntil time.Time) {
+	if from := later(c.latest.began, c.rateLimitedUntil); limitedUntil.After(from) {
+		c.deadline = limitedBy(ctx, c.deadline.Add(limitedUntil.Sub(from)))
+		c.rateLimitedUntil = limitedUntil
+	}
+}
+
+// wait lasts for the pause at least, and until an endpoint is free.
+func (c *call) wait(ctx context.Context, pause time.Duration) error {
+	client := c.keyspace.client
+	pause = max(pause, client.pool.firstFreeIn(c.waits))
+	if c.isTooLateToRepeat(time.Now().Add(pause)) {
+		return errTooLateToRepeat
+	}
+	if time.Now().Before(c.rateLimitedUntil) {
+		c.leavePlace() // the wait may be long, and other calls would fail behind it
+	}
+	if err := client.sleepBefore(ctx, c.deadline, pause); err != nil {
+		return err
+	}
+	if err := c.takePlace(ctx); err != nil {
+		return err
+	}
+	if c.isTooLateToRepeat(time.Now()) {
+		return errTooLateToRepeat
+	}
+	return nil
+}
+
+// isTooLateToRepeat asks both clocks. The monotonic one may stand still while the machine is suspended,
+// and the wall clock may be set back. Round(0) removes the monotonic reading.
+func (c *call) isTooLateToRepeat(at time.Time) bool {
+	return c.inDoubt && max(at.Sub(c.doubtSince), at.Round(0).Sub(c.doubtSince.Round(0))) > maxDoubt
 }

@@ -2,10 +2,13 @@ package kvorum_test
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -14,9 +17,11 @@ import (
 )
 
 type sharedCase struct {
-	Why, Outcome, Writer, Cursors, Items string
-	Calls, Answers                       []string
-	Seconds                              float64
+	Why, Outcome, Writer, Cursors, Items, Asked, Lines, Names string
+	Calls, Answers                                            []string
+	Endpoints                                                 int
+	Seconds, Timeout                                          float64
+	GivesUpAfter                                              *float64
 }
 
 var table struct {
@@ -47,32 +52,68 @@ func scripts(answers []string) (all [][]string) {
 }
 
 func TestSharedCases(t *testing.T) {
-	for _, c := range table.Cases {
-		for _, call := range c.Calls {
-			for _, script := range scripts(c.Answers) {
-				t.Run(fmt.Sprint(c.Why, "/", call, script), func(t *testing.T) {
-					t.Parallel()
-					c.check(t, call, script)
-				})
+	for name, transport := range transports(t) {
+		for _, c := range table.Cases {
+			for _, call := range c.Calls {
+				for _, script := range scripts(c.Answers) {
+					t.Run(fmt.Sprint(name, "/", c.Why, "/", call, script), func(t *testing.T) {
+						t.Parallel()
+						c.check(t, transport, call, script)
+					})
+				}
 			}
 		}
 	}
 }
 
-func (c sharedCase) check(t *testing.T, call string, script []string) {
-	var answers, items, cursors []string
+func (c sharedCase) check(t *testing.T, transport http.RoundTripper, call string, script []string) {
+	var answers, items []string
 	for _, name := range script {
 		answers = append(answers, cmp.Or(table.Answers[name+" "+call], answer(name)))
 	}
-	node, began := startNode(t, answers...), time.Now()
-	err := perform(t, node.keyspace(t), call, &items)
-	if !strings.HasPrefix(outcome(err), c.Outcome) || time.Since(began).Seconds() < c.Seconds {
-		t.Errorf("got %v after %v, want %s", err, time.Since(began), c.Outcome)
+	node := startNode(t, answers...)
+	config := kvorum.Config{
+		Endpoints: []string{node.url},
+		Timeout:   min(seconds(c.Timeout), time.Minute), // the client takes no longer one
+		Headers:   http.Header{"X-Gateway-Key": {"open"}},
+		Transport: transport,
 	}
-	requests, writer := node.requests(), ""
-	equal(t, len(requests), len(script))
+	for len(config.Endpoints) < c.Endpoints {
+		config.Endpoints = append(config.Endpoints, serve(t, node))
+	}
+	shop, began, calls := connect(t, config), time.Now(), 1
+	if c.GivesUpAfter != nil {
+		ctx, cancel := context.WithCancel(t.Context())
+		wait := start(func() error { return perform(ctx, t, shop, call, &items) })
+		await(t, func() bool { return len(node.requests()) > 0 })
+		time.AfterFunc(seconds(*c.GivesUpAfter), cancel)
+		is(t, wait(), context.Canceled)
+		calls = len(script) - 1
+	}
+	for range calls {
+		err := perform(t.Context(), t, shop, call, &items)
+		if !strings.HasPrefix(outcome(err), c.Outcome) || time.Since(began) < seconds(c.Seconds) {
+			t.Errorf("got %v after %v, want %s", err, time.Since(began), c.Outcome)
+		}
+		if c.Names != "" && !strings.Contains(fmt.Sprint(err), `"`+c.Names+`"`) {
+			t.Errorf("the error %v doesn't name the key %s", err, c.Names)
+		}
+	}
+	equalIfGiven(t, strings.Join(items, " "), c.Items)
+	equal(t, len(node.requests()), len(script))
+	c.checkRequests(t, node.requests())
+}
+
+func (c sharedCase) checkRequests(t *testing.T, requests []request) {
+	var writer, asked string
+	var cursors, lines []string
 	for _, r := range requests {
 		query := r.URL.Query()
+		equal(t, r.Header.Get("X-Gateway-Key"), "open")
+		equal(t, strings.HasPrefix(r.UserAgent(), "kvorum"), true)
+		if query.Get("from") == "start" {
+			equal(t, r.Header.Get("Prefer"), "resumable-list")
+		}
 		cursors = append(cursors, cmp.Or(query.Get("cursor"), query.Get("from"), "-"))
 		switch query.Get("writer") {
 		case "":
@@ -80,10 +121,37 @@ func (c sharedCase) check(t *testing.T, call string, script []string) {
 		case requests[0].URL.Query().Get("writer"):
 			writer += "w"
 		}
+		if r.Host == requests[0].Host {
+			asked += "a"
+		} else {
+			asked += "b"
+		}
+		if r.Method == http.MethodPost {
+			lines = append(lines, keysIn(r.body))
+		}
 	}
-	for _, pair := range [][2]string{{writer, c.Writer}, {strings.Join(cursors, " "), c.Cursors}, {strings.Join(items, " "), c.Items}} {
-		equal(t, pair[0], cmp.Or(pair[1], pair[0]))
+	equalIfGiven(t, writer, c.Writer)
+	equalIfGiven(t, strings.Join(cursors, " "), c.Cursors)
+	equalIfGiven(t, strings.Join(lines, " "), c.Lines)
+	if c.Asked != "" && !regexp.MustCompile("^(?:"+c.Asked+")$").MatchString(asked) {
+		t.Errorf("the client has asked %s, want %s", asked, c.Asked)
 	}
+}
+
+func seconds(count float64) time.Duration { return time.Duration(count * float64(time.Second)) }
+
+func equalIfGiven(t *testing.T, got, want string) {
+	t.Helper()
+	equal(t, got, cmp.Or(want, got))
+}
+
+// keysIn returns the keys of a batch, with commas between them.
+func keysIn(body string) string {
+	var keys []string
+	for _, op := range parseLines(body) {
+		keys = append(keys, op.Key)
+	}
+	return strings.Join(keys, ",")
 }
 
 func outcome(err error) string {
@@ -101,8 +169,7 @@ func outcome(err error) string {
 	return err.Error()
 }
 
-func perform(t *testing.T, shop *kvorum.Keyspace, call string, items *[]string) error {
-	ctx := t.Context()
+func perform(ctx context.Context, t *testing.T, shop *kvorum.Keyspace, call string, items *[]string) error {
 	switch call {
 	case "get":
 		entry, err := shop.Get(ctx, "a")
@@ -120,6 +187,18 @@ func perform(t *testing.T, shop *kvorum.Keyspace, call string, items *[]string) 
 		return shop.Delete(ctx, "a")
 	case "atomic":
 		return errOf(shop.Atomic(ctx, kvorum.OpPut("a", []byte("5"))))
+	case "batch", "large batch":
+		ops := []kvorum.Op{kvorum.OpPut("a", []byte("5")), kvorum.OpPut("b", []byte("5"))}
+		if call == "large batch" {
+			ops = []kvorum.Op{ops[0], kvorum.OpPut("large", make([]byte, 1<<20+1)), ops[1]}
+		}
+		results, err := shop.Batch(ctx, ops...)
+		for _, result := range results {
+			if result.Err == nil {
+				*items = append(*items, result.Key)
+			}
+		}
+		return err
 	case "scan":
 		for entry, err := range shop.Scan(ctx, kvorum.Range{}) {
 			if *items = append(*items, entry.Key); err != nil {

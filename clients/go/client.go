@@ -2,6 +2,8 @@
 //
 // A call is repeated at other nodes until it has a result or its time is over, and a write takes
 // effect once. A write that fails has changed nothing, unless its error is [ErrOutcomeUnknown].
+// Concurrent calls for keys of the same shard are joined into one request, and each keeps its own
+// result, deadline and cancellation.
 //
 // [Client], [Keyspace] and [Lock] are safe for concurrent use. Keys are strings of any bytes.
 package kvorum
@@ -10,60 +12,29 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"net/http"
 	"net/url"
-	"os"
-	"strings"
 	"sync"
 	"time"
 )
 
 const maxKeyspaces = 1024
 
-// Config says where a cluster is and how to sign in. Its zero value reaches "kv local".
-type Config struct {
-	// Endpoints are the URLs of nodes or load balancers.
-	Endpoints []string
-	// Token is a user's token. TokenFile takes precedence, and may be replaced at any time.
-	Token, TokenFile string
-	// CA has the cluster's CAs as PEM. CAFile takes precedence, and may be replaced at any time.
-	// Without both, the system's CAs apply.
-	CA, CAFile string
-	// TLSName is the name that a node's certificate must have, in place of the endpoint's host.
-	TLSName string
-	// Timeout limits a call with all its attempts, unless its context ends sooner. It is 10 s by
-	// default, and at most a minute.
-	Timeout time.Duration
-	// MaxCalls is the number of calls under way, 64 by default; further ones wait. Watches and locks
-	// don't count.
-	MaxCalls int
-}
-
-// ConfigFromEnv reads KVORUM_ENDPOINTS, KVORUM_TOKEN, KVORUM_TOKEN_FILE, KVORUM_CA_PEM, KVORUM_CA and
-// KVORUM_TLS_NAME. The Secret of a KVUser has all that a pod needs of them.
-func ConfigFromEnv() Config {
-	get := func(name string) string { return strings.TrimSpace(os.Getenv("KVORUM_" + name)) }
-	config := Config{
-		Endpoints: strings.Fields(strings.ReplaceAll(get("ENDPOINTS"), ",", " ")),
-		TokenFile: get("TOKEN_FILE"),
-		CA:        get("CA_PEM"),
-		CAFile:    get("CA"),
-		TLSName:   get("TLS_NAME"),
-	}
-	// Generated clients need some text in this variable even for a cluster without authentication.
-	if token := get("TOKEN"); strings.Contains(token, tokenPrefix) {
-		config.Token = token
-	}
-	return config
-}
-
 // A Client holds the connections to a cluster. Make one, and share it.
 type Client struct {
-	timeout time.Duration
-	token   *credential[string]
-	pool    *pool
-	calls   semaphore
-	writers writers
-	turns   turns
+	// The secrets are behind functions, because fmt can print any other kind of field.
+	token     func(maxAge time.Duration) string
+	newHeader func() http.Header
+
+	timeout   time.Duration
+	pool      *pool
+	direct    *directTransport
+	transport http.RoundTripper // direct, unless the application has replaced or wrapped it
+	calls     semaphore
+	joining   *joining // nil if it is disabled
+	writers   writers
+	turns     turns
+	closed    chan struct{}
 
 	mu        sync.Mutex
 	keyspaces map[string]*Keyspace // with what they have learned about the cluster
@@ -78,17 +49,41 @@ func New(config Config) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("kvorum: the token: %w", err)
 	}
-	pool, err := newPool(config)
+	header, err := commonHeader(config.Headers)
 	if err != nil {
 		return nil, fmt.Errorf("kvorum: %w", err)
 	}
-	return &Client{
-		timeout: cmp.Or(config.Timeout, 10*time.Second),
-		token:   token,
-		pool:    pool,
-		calls:   make(semaphore, cmp.Or(config.MaxCalls, 64)),
-		turns:   newTurns(),
-	}, nil
+	pool, err := newPool(config.Endpoints)
+	if err != nil {
+		return nil, fmt.Errorf("kvorum: %w", err)
+	}
+	direct := newDirectTransport(config.TLSName)
+	if pool.usesTLS() {
+		if direct.cas, err = loadCredential(config.CAFile, config.CA, parseCAs); err != nil {
+			return nil, fmt.Errorf("kvorum: the CA: %w", err)
+		}
+	}
+	client := &Client{
+		token:     token.get,
+		newHeader: header.Clone,
+		timeout:   cmp.Or(config.Timeout, 10*time.Second),
+		pool:      pool,
+		direct:    direct,
+		transport: direct,
+		calls:     make(semaphore, cmp.Or(config.MaxCalls, 64)),
+		turns:     newTurns(),
+		closed:    make(chan struct{}),
+	}
+	if config.Transport != nil {
+		client.transport = config.Transport
+	}
+	if config.WrapTransport != nil {
+		client.transport = config.WrapTransport(client.transport)
+	}
+	if !config.DisableJoining {
+		client.joining = newJoining(cap(client.calls))
+	}
+	return client, nil
 }
 
 // Keyspace sends no request. The keyspace "default" always exists.
@@ -104,8 +99,22 @@ func (c *Client) Keyspace(name string) *Keyspace {
 	return c.keyspaces[name]
 }
 
-// Close closes the connections. Calls end after their present attempt, watches within seconds with
-// [ErrClosed], and locks are lost at their next renewal.
+// Close closes the connections, but not those of [Config.Transport]. Calls end after their present
+// attempt, watches within seconds with [ErrClosed], and locks are lost.
 func (c *Client) Close() {
-	c.pool.close()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.isClosed() {
+		close(c.closed)
+		c.direct.close()
+	}
+}
+
+func (c *Client) isClosed() bool {
+	select {
+	case <-c.closed:
+		return true
+	default:
+		return false
+	}
 }

@@ -126,8 +126,10 @@ func TestALockWithoutRenewalsIsLostBeforeItsTTL(t *testing.T) {
 }
 
 func TestAWaiterFreesTheLockThatItsLostRequestHasTaken(t *testing.T) {
-	node := startNode(t, answer("break"), answer("wait an hour"), "the first value", answer("ok delete"), answer("ok put"))
-	must(node.keyspace(t).Lock(t.Context(), "a", time.Hour))
+	t.Parallel()
+	node := startNode(t, answer("break"), answer("wait four seconds"), "the first value", answer("ok delete"), answer("ok put"))
+	shop := connect(t, kvorum.Config{Endpoints: []string{node.url}, Timeout: 4 * time.Second})
+	must(shop.Lock(t.Context(), "a", time.Hour))
 	equal(t, node.requests()[3].Method, "DELETE")
 }
 

@@ -10,6 +10,8 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	mathrand "math/rand/v2"
+	"net/http"
 	"net/http/httptest"
 	"os"
 	"slices"
@@ -77,11 +79,73 @@ func TestConditionsTTLsAndCounters(t *testing.T) {
 }
 
 func TestALeaderlessKeyspaceTakesWrites(t *testing.T) {
-	client := must(kvorum.New(kvorum.ConfigFromEnv()))
-	defer client.Close()
-	carts, value := client.Keyspace("carts"), []byte(rand.Text())
+	carts, value := connectTo(t, kvorum.ConfigFromEnv(), "carts"), []byte(rand.Text())
 	must(carts.Batch(t.Context(), kvorum.OpPut("go", value)))
 	equal(t, must(carts.Get(t.Context(), "go")).Value, value)
+}
+
+// Each caller has keys of its own, and makes the same calls by a client that joins them and by one that
+// doesn't.
+func TestJoinedCallsEndAsSingleCallsDo(t *testing.T) {
+	for _, name := range []string{"default", "carts"} {
+		var batches atomic.Int32
+		joining, single := kvorum.ConfigFromEnv(), kvorum.ConfigFromEnv()
+		single.DisableJoining = true
+		joining.WrapTransport = func(next http.RoundTripper) http.RoundTripper {
+			return roundTripperFunc(func(r *http.Request) (*http.Response, error) {
+				if r.Method == http.MethodPost {
+					batches.Add(1)
+				}
+				return next.RoundTrip(r)
+			})
+		}
+		joined, alone := connectTo(t, joining, name), connectTo(t, single, name)
+		joined.StartJoining()
+		var callers sync.WaitGroup
+		for range 32 {
+			callers.Go(func() {
+				seed := mathrand.Uint64()
+				if got, want := randomCalls(t, joined, seed), randomCalls(t, alone, seed); !slices.Equal(got, want) {
+					t.Errorf("in %s with the seed %d:\n got %q\nwant %q", name, seed, got, want)
+				}
+			})
+		}
+		callers.Wait()
+		equal(t, batches.Load() > 0, true)
+	}
+}
+
+// randomCalls makes calls for a new key, and describes how each has ended.
+func randomCalls(t *testing.T, shop *kvorum.Keyspace, seed uint64) (endings []string) {
+	ctx, key, random := t.Context(), rand.Text()+"/\"\xff", mathrand.New(mathrand.NewPCG(seed, 0))
+	values := []string{"", "7", "\"é\\", "\x00\xff"}
+	choices := []kvorum.Option{kvorum.IfAbsent(), kvorum.IfExists(), kvorum.IfMatch(1), kvorum.TTL(time.Hour), kvorum.TTL(0), kvorum.Max(8)}
+	for range 20 {
+		var options []kvorum.Option
+		if at := random.IntN(2 * len(choices)); at < len(choices) {
+			options = choices[at : at+1]
+		}
+		var result any
+		var err error
+		switch random.IntN(6) {
+		case 0:
+			var etag kvorum.ETag
+			etag, err = shop.Put(ctx, key, []byte(values[random.IntN(len(values))]), options...)
+			result = etag > 0
+		case 1:
+			result, err = shop.Add(ctx, key, 1, options...)
+		case 2:
+			err = shop.Delete(ctx, key, options...)
+		case 3:
+			err = shop.Touch(ctx, key, 2*time.Hour, options...)
+		default:
+			var entry kvorum.Entry
+			entry, err = shop.Get(ctx, key)
+			result = fmt.Sprint(entry.Key == key, entry.Value, entry.Value == nil, entry.ETag > 0, entry.TTL.Round(time.Hour))
+		}
+		endings = append(endings, fmt.Sprint(result, " ", outcome(err)))
+	}
+	return endings
 }
 
 func TestAScanSpansPages(t *testing.T) {
@@ -183,6 +247,7 @@ func TestBankAndCounterAreExactThroughFaults(t *testing.T) {
 	shop, ctx, _ := cluster(t)
 	const counter, accounts = "go/counter", 8
 	account := func(i int) string { return fmt.Sprint("go/account/", i) }
+	isRunning := func() bool { return errors.Is(errOf(os.Stat(os.Getenv("STOP_FILE"))), os.ErrNotExist) }
 	var balances [accounts]atomic.Int64
 	var count, watched atomic.Int64
 	var audit []kvorum.Op
@@ -199,9 +264,16 @@ func TestBankAndCounterAreExactThroughFaults(t *testing.T) {
 			watched.CompareAndSwap(number(event.Value)-1, number(event.Value)) // it stays before a gap
 		}
 	})
+	for adder := range 8 { // the client joins their calls
+		workers.Go(func() {
+			for sum := int64(1); isRunning(); sum++ {
+				equal(t, must(shop.Add(ctx, fmt.Sprint("go/joined/", adder), 1)), sum)
+			}
+		})
+	}
 	for worker := range 4 {
 		workers.Go(func() {
-			for from := worker; errors.Is(errOf(os.Stat(os.Getenv("STOP_FILE"))), os.ErrNotExist); from = (from + worker + 1) % (accounts - 1) {
+			for from := worker; isRunning(); from = (from + worker + 1) % (accounts - 1) {
 				is(t, shop.Transact(ctx, func(tx *kvorum.Tx) error {
 					return errors.Join(addIn(tx, account(from), -3), addIn(tx, account(from+1), 3))
 				}), nil)

@@ -37,13 +37,26 @@ func (e *OutcomeUnknownError) Error() string { return fmt.Sprintf("%v: %v", ErrO
 
 func (e *OutcomeUnknownError) Unwrap() []error { return []error{ErrOutcomeUnknown, e.Err} }
 
+// A stoppedError ends a call that would have made a further attempt.
+type stoppedError struct {
+	reason error
+	last   *Error
+}
+
+func (e *stoppedError) Error() string { return fmt.Sprintf("%v: %v", e.reason, e.last) }
+
+func (e *stoppedError) Unwrap() []error { return []error{e.reason, e.last} }
+
 // An Error describes the last attempt of a call. Get it with [errors.As].
+//
+// If the client finds an operation of a batch invalid, it doesn't send the operation. The Error then has
+// no Endpoint, and the Status and Type that a node would answer.
 type Error struct {
 	Endpoint string
 	Status   int    // 0 without an answer
 	Type     string // a node's type of problem, such as "quota-exceeded"; empty for a proxy's answer
 	Detail   string
-	Key      string // of the operation that has failed in a batch
+	Key      string // of the operation that has failed
 
 	cause      error
 	unsent     bool
@@ -53,6 +66,9 @@ type Error struct {
 func (e *Error) Error() string {
 	if e.cause != nil {
 		return fmt.Sprintf("no answer from %s: %v", e.Endpoint, e.cause)
+	}
+	if e.Endpoint == "" {
+		return fmt.Sprintf("kvorum: the operation for %.200q is invalid: %s", e.Key, e.Detail)
 	}
 	text := strings.TrimSpace(fmt.Sprintf("%s answered %d %s", e.Endpoint, e.Status, e.Type))
 	if e.Key != "" {
@@ -66,6 +82,13 @@ func (e *Error) Unwrap() error {
 		return e.cause
 	}
 	return errorsByType[e.Type]
+}
+
+// forKey returns a copy that names the key.
+func (e *Error) forKey(key string) *Error {
+	named := *e
+	named.Key = key
+	return &named
 }
 
 // isResult reports whether a node has carried out the request.
@@ -97,6 +120,20 @@ func (e *Error) isTransient() bool {
 func (e *Error) mayBeDueToWriter() bool {
 	switch e.Type {
 	case "needs-raft", "bad-parameter", "not-available", "idempotency-table-full":
+		return true
+	}
+	return false
+}
+
+// mayBeDueToOneLine is for the rejection of a whole batch.
+func (e *Error) mayBeDueToOneLine() bool {
+	return e.Type == "bad-body" || e.Status == 413 || e.Status == 414
+}
+
+// isTimeout reports whether a node may have given up because the request's timeout was over.
+func (e *Error) isTimeout() bool {
+	switch e.Type {
+	case "outcome-unknown", "no-leader", "no-quorum", "in-transaction":
 		return true
 	}
 	return false

@@ -13,7 +13,7 @@ type Keyspace struct {
 	client           *Client
 	name             string // escaped for a path
 	routes           routes
-	writersRefusedAt atomic.Pointer[time.Time] // when a write has worked only without its writer
+	writersRefusedAt atomic.Pointer[time.Time]
 }
 
 // An ETag is the version of a key. Each write but a touch raises it. It is 0 where a proxy has
@@ -33,45 +33,58 @@ func (e Entry) Int() (int64, error) { return strconv.ParseInt(string(e.Value), 1
 
 // Get fails with [ErrNotFound] if there is no such key. It takes [Stale].
 func (k *Keyspace) Get(ctx context.Context, key string, options ...Option) (Entry, error) {
-	return k.do(ctx, Op{"get", key, nil, options}, &call{})
+	return k.do(ctx, Op{"get", key, nil, options})
 }
 
 // Put sets a key, and removes its earlier TTL. It takes [TTL] and a condition such as [IfMatch].
 func (k *Keyspace) Put(ctx context.Context, key string, value []byte, options ...Option) (ETag, error) {
-	entry, err := k.do(ctx, OpPut(key, value, options...), &call{})
+	entry, err := k.do(ctx, OpPut(key, value, options...))
 	return entry.ETag, err
 }
 
 // Delete fails with [ErrNotFound] if there is no such key. It takes a condition.
 func (k *Keyspace) Delete(ctx context.Context, key string, options ...Option) error {
-	_, err := k.do(ctx, OpDelete(key, options...), &call{})
+	_, err := k.do(ctx, OpDelete(key, options...))
 	return err
 }
 
 // Touch gives a key a new TTL, and keeps its ETag. It fails with [ErrNotFound] if there is no such
 // key, and takes a condition.
 func (k *Keyspace) Touch(ctx context.Context, key string, ttl time.Duration, options ...Option) error {
-	_, err := k.do(ctx, OpTouch(key, ttl, options...), &call{})
+	_, err := k.do(ctx, OpTouch(key, ttl, options...))
 	return err
 }
 
 // Add adds to a counter, and returns the sum. A missing key counts as 0. It takes [Min], [Max], [TTL]
 // and a condition.
 func (k *Keyspace) Add(ctx context.Context, key string, amount int64, options ...Option) (int64, error) {
-	entry, err := k.do(ctx, OpAdd(key, amount, options...), &call{})
+	entry, err := k.do(ctx, OpAdd(key, amount, options...))
 	if err != nil {
 		return 0, err
 	}
 	return entry.Int()
 }
 
-func (k *Keyspace) do(ctx context.Context, op Op, c *call) (result Entry, err error) {
-	if err := op.addTo(c, k.name); err != nil {
+func (k *Keyspace) do(ctx context.Context, op Op) (Entry, error) {
+	deadline := deadlineOf(ctx, k.client.timeout)
+	if slices.Contains(op.options, Stale()) {
+		return k.sendAlone(ctx, op, &call{deadline: deadline})
+	}
+	shard := k.shardOf(op.key)
+	if k.client.joining != nil && shard != unknownShard && op.isJoinable() && time.Until(deadline) >= minJoinedTime {
+		return k.join(ctx, op, shard, deadline)
+	}
+	return k.sendAlone(ctx, op, &call{deadline: deadline, leader: shard.leader})
+}
+
+// sendAlone gives the operation a request of its own. The call has the deadline and other settings.
+func (k *Keyspace) sendAlone(ctx context.Context, op Op, c *call) (result Entry, err error) {
+	if c.request, err = op.asRequest(k.name); err != nil {
 		return result, err
 	}
-	if !slices.Contains(op.options, Stale()) {
-		c.leader = k.leaderOf(op.key)
-	}
+	c.keyspace, c.key, c.singleCalls = k, op.key, 1
+	// A lock's renewals need no writer, so they work while a shard has no room for writers.
+	c.isIdempotent = c.isIdempotent || c.isForLock && op.kind == "touch"
 	c.read = func(a *answer) *Error {
 		entry, ok := a.entry(op)
 		if !ok {
@@ -80,6 +93,17 @@ func (k *Keyspace) do(ctx context.Context, op Op, c *call) (result Entry, err er
 		result = entry
 		return nil
 	}
-	err = k.run(ctx, c)
+	err = c.run(ctx)
 	return result, err
+}
+
+// takesWriters is false for a minute after a write has worked only without its writer.
+func (k *Keyspace) takesWriters() bool {
+	refused := k.writersRefusedAt.Load()
+	return refused == nil || time.Since(*refused) >= time.Minute
+}
+
+func (k *Keyspace) noteWriterRefused() {
+	now := time.Now()
+	k.writersRefusedAt.Store(&now)
 }

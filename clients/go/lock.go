@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
 	"sync"
 	"sync/atomic"
@@ -32,33 +31,14 @@ type Lock struct {
 // Lock waits until it has the lock, through outages too. The context ends only the wait. Waiters get
 // the lock in no particular order, and that of a dead holder after its TTL.
 func (k *Keyspace) Lock(ctx context.Context, key string, ttl time.Duration) (*Lock, error) {
-	var pauses backoff
-	for holder := newHolder(); ; {
-		lock, err := k.tryLock(ctx, key, ttl, holder)
-		if last := lastAttempt(err); last != nil && last.isTransient() {
-			slog.Warn("kvorum: a lock has no node, and keeps trying", "error", err)
-		} else if err != ErrLocked {
-			return lock, err
-		}
-		for isHeld := true; isHeld; { // a read costs less than a write that fails
-			if stop := sleep(ctx, pauses.next()); stop != nil {
-				return nil, fmt.Errorf("%w: %w", stop, err)
-			}
-			found, missing := k.Get(ctx, key)
-			isHeld = missing == nil || errors.Is(missing, context.DeadlineExceeded) && err == ErrLocked
-			if string(found.Value) == holder { // a request whose answer was lost has taken it
-				isHeld = k.Delete(ctx, key, IfMatch(found.ETag)) != nil
-			} else if missing == nil {
-				err = ErrLocked
-			}
-		}
-	}
+	w := waiter{keyspace: k, key: key, holder: newHolder(), waits: retryAfters{}}
+	return w.acquire(ctx, ttl)
 }
 
 // TryLock fails with [ErrLocked] if the lock is held. After [ErrOutcomeUnknown], of Lock too, the lock
 // may stay taken until its TTL.
 func (k *Keyspace) TryLock(ctx context.Context, key string, ttl time.Duration) (*Lock, error) {
-	return k.tryLock(ctx, key, ttl, newHolder())
+	return k.tryLock(ctx, key, ttl, newHolder(), nil)
 }
 
 func newHolder() string {
@@ -66,7 +46,7 @@ func newHolder() string {
 	return fmt.Sprintf("process %d on %s (%s)", os.Getpid(), host, rand.Text())
 }
 
-func (k *Keyspace) tryLock(ctx context.Context, key string, ttl time.Duration, holder string) (*Lock, error) {
+func (k *Keyspace) tryLock(ctx context.Context, key string, ttl time.Duration, holder string, waits retryAfters) (*Lock, error) {
 	if ttl < time.Second || ttl == NoTTL {
 		return nil, errors.New("kvorum: a lock needs a TTL of at least a second")
 	}
@@ -78,7 +58,7 @@ func (k *Keyspace) tryLock(ctx context.Context, key string, ttl time.Duration, h
 	l.unlock = sync.OnceValue(l.release)
 	taken := make(chan error)
 	go func() { // it outlasts the context, to free a lock that nobody waits for any more
-		err := l.extend(l.ctx, OpPut(key, []byte(holder), IfAbsent(), TTL(ttl)))
+		err := l.extend(l.ctx, OpPut(key, []byte(holder), IfAbsent(), TTL(ttl)), waits)
 		select {
 		case taken <- err:
 		case <-ctx.Done():
@@ -122,7 +102,7 @@ func (l *Lock) Unlock() error { return l.unlock() }
 func (l *Lock) release() error {
 	loss := context.Cause(l.Context())
 	l.end(nil)
-	_, err := l.send(context.WithoutCancel(l.ctx), OpDelete(l.key, IfMatch(l.etag)))
+	_, err := l.send(context.WithoutCancel(l.ctx), OpDelete(l.key, IfMatch(l.etag)), nil)
 	return cmp.Or(loss, lossBy(err), err)
 }
 
@@ -131,10 +111,12 @@ func (l *Lock) renew() {
 	for l.Context().Err() == nil {
 		until := *l.heldUntil.Load()
 		inTime, cancel := context.WithDeadline(l.ctx, until)
-		if sleep(inTime, max(time.Until(until)-l.ttl/5*2, l.ttl/50)) == nil {
-			if loss := lossBy(l.extend(inTime, OpTouch(l.key, l.ttl, IfMatch(l.etag)))); loss != nil {
-				l.end(loss)
-			}
+		err := l.keyspace.client.sleep(inTime, max(time.Until(until)-l.ttl/5*2, l.ttl/50))
+		if err == nil {
+			err = l.extend(inTime, OpTouch(l.key, l.ttl, IfMatch(l.etag)), nil)
+		}
+		if loss := lossBy(err); loss != nil {
+			l.end(loss)
 		}
 		cancel()
 	}
@@ -142,9 +124,9 @@ func (l *Lock) renew() {
 
 // extend counts from the sending of its request. Otherwise a late answer would prolong a lock that
 // another has by then.
-func (l *Lock) extend(ctx context.Context, op Op) error {
+func (l *Lock) extend(ctx context.Context, op Op, waits retryAfters) error {
 	until := time.Now().Add(l.ttl / 5 * 3)
-	entry, err := l.send(ctx, op)
+	entry, err := l.send(ctx, op, waits)
 	if err != nil {
 		return err
 	}
@@ -157,11 +139,12 @@ func (l *Lock) extend(ctx context.Context, op Op) error {
 	return nil
 }
 
-func (l *Lock) send(ctx context.Context, op Op) (Entry, error) {
-	return l.keyspace.do(ctx, op, &call{
-		isIdempotent: op.kind == "touch", // so renewals work while a shard has no room for writers
-		lockTimeout:  min(l.keyspace.client.timeout, l.ttl/5*2),
-	})
+// send never joins the request with others: nodes keep a reserve of the rate limit for single renewals
+// and releases. The waits are those of earlier requests, or nil.
+func (l *Lock) send(ctx context.Context, op Op, waits retryAfters) (Entry, error) {
+	k := l.keyspace
+	deadline := deadlineOf(ctx, min(k.client.timeout, l.ttl/5*2))
+	return k.sendAlone(ctx, op, &call{deadline: deadline, leader: k.shardOf(l.key).leader, waits: waits, isForLock: true})
 }
 
 func lossBy(err error) error {

@@ -47,7 +47,10 @@ func Stale() Option { return Option{parameter: "consistency", value: "stale"} }
 // has 1 to 64 printable ASCII characters.
 func IdempotencyKey(key string) Option { return Option{header: idempotencyHeader, value: key} }
 
-const idempotencyHeader = "Idempotency-Key"
+// The name is in lower case on purpose. An http.Transport repeats a request that has the key
+// "Idempotency-Key" in its header map when a connection breaks. If a node refused that repeat, the client
+// would report "not done" for a write that the first request may have applied.
+const idempotencyHeader = "idempotency-key"
 
 func parameter(name, value string) Option { return Option{parameter: name, member: name, value: value} }
 

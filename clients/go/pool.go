@@ -2,51 +2,30 @@ package kvorum
 
 import (
 	"cmp"
-	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"net/url"
+	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 )
 
-const (
-	avoidSilent   = 30 * time.Second
-	avoidRefusing = time.Second
-)
-
-type endpoint struct {
-	url      *url.URL
-	attempts atomic.Int32 // under way
-
-	// The pool's mutex guards these.
-	idle     []*conn
-	failedAt time.Time
-	avoidFor time.Duration
-}
-
-// A pool chooses endpoints, and keeps their idle connections.
+// A pool chooses the endpoint for each attempt.
 type pool struct {
 	endpoints []*endpoint
-	cas       *credential[*x509.CertPool]
-	tlsName   string
-	closed    atomic.Bool
-
-	mu   sync.Mutex
-	next int
+	turn      atomic.Uint64 // lets equally good endpoints take turns
 }
 
-func newPool(config Config) (*pool, error) {
-	texts := config.Endpoints
+// retryAfters has the times until which endpoints have asked a caller to wait.
+type retryAfters map[*endpoint]time.Time
+
+func newPool(texts []string) (*pool, error) {
 	if len(texts) == 0 {
 		texts = []string{"127.0.0.1:8081", "127.0.0.1:8082", "127.0.0.1:8083"}
 	}
-	p := &pool{tlsName: config.TLSName, next: rand.IntN(len(texts))}
+	p := &pool{}
+	p.turn.Store(uint64(rand.IntN(len(texts))))
 	for i, text := range texts {
 		if !strings.Contains(text, "://") {
 			text = "http://" + text
@@ -55,113 +34,69 @@ func newPool(config Config) (*pool, error) {
 		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || strings.ContainsAny(text, "@?#") {
 			return nil, fmt.Errorf("endpoint %d is no URL like https://kv.example.org:8443", i+1)
 		}
-		if u.Scheme == "https" && p.cas == nil {
-			if p.cas, err = loadCredential(config.CAFile, config.CA, parseCAs); err != nil {
-				return nil, fmt.Errorf("the CA: %w", err)
-			}
-		}
 		p.endpoints = append(p.endpoints, &endpoint{url: u})
 	}
 	return p, nil
 }
 
-// choose takes the leader, or else the endpoint with the fewest attempts. If all have failed lately, it
-// takes the one that failed first.
-func (p *pool) choose(leader *endpoint) *endpoint {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	best := leader
-	if best == nil || !best.avoidedSince().IsZero() {
-		p.next = (p.next + 1) % len(p.endpoints)
-		best = p.endpoints[p.next]
-		for _, e := range p.endpoints {
-			if cmp.Or(e.avoidedSince().Compare(best.avoidedSince()), cmp.Compare(e.attempts.Load(), best.attempts.Load())) < 0 {
-				best = e
-			}
+func (p *pool) usesTLS() bool {
+	return slices.ContainsFunc(p.endpoints, func(e *endpoint) bool { return e.url.Scheme == "https" })
+}
+
+// choose returns the best endpoint for an attempt. The leader of the key's shard, and the endpoint of
+// the call's previous attempt, may be nil.
+func (p *pool) choose(leader, previous *endpoint, waits retryAfters) *endpoint {
+	now, turn := time.Now(), p.turn.Add(1)
+	var best candidate
+	for i := range uint64(len(p.endpoints)) {
+		next := candidate{endpoint: p.endpoints[(turn+i)%uint64(len(p.endpoints))]}
+		next.freeIn = waits.left(next.endpoint, now)
+		next.avoidedFor, next.attempts = next.endpoint.state(now)
+		switch next.endpoint {
+		case previous:
+			next.rank = 1
+		case leader:
+			next.rank = -1
+		}
+		if i == 0 || next.isBetterThan(best) {
+			best = next
 		}
 	}
-	if best.avoidFor > 0 {
-		best.failedAt = time.Now() // one call finds out whether it is back
-	}
-	return best
+	return best.endpoint
 }
 
-func (e *endpoint) avoidedSince() time.Time {
-	if e.avoidFor > 0 && time.Since(e.failedAt) < e.avoidFor {
-		return e.failedAt
+// firstFreeIn returns the time until the first endpoint takes a request again.
+func (p *pool) firstFreeIn(waits retryAfters) time.Duration {
+	now := time.Now()
+	shortest := waits.left(p.endpoints[0], now)
+	for _, e := range p.endpoints[1:] {
+		shortest = min(shortest, waits.left(e, now))
 	}
-	return time.Time{}
+	return shortest
 }
 
-// report notes how an attempt has ended; failure is nil for a success.
-func (p *pool) report(e *endpoint, began time.Time, failure *Error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if failure == nil || !failure.isTransient() {
-		e.avoidFor = 0
-		return
+func (r retryAfters) left(e *endpoint, now time.Time) time.Duration {
+	if until := r[e]; until.After(now) {
+		return until.Sub(now)
 	}
-	e.failedAt, e.avoidFor = time.Now(), avoidRefusing
-	if failure.Status == 0 {
-		e.avoidFor = avoidSilent
-	}
-	if failure.isOutage() {
-		e.closeIdle(began) // behind a Service, those that have answered since lead to other nodes
-	}
+	return 0
 }
 
-func (p *pool) borrow(ctx context.Context, e *endpoint, timeout time.Duration) (*conn, error) {
-	for c := p.takeIdle(e); c != nil; c = p.takeIdle(e) {
-		if c.isUsable() {
-			return c, nil
-		}
-		c.close()
-	}
-	if p.closed.Load() {
-		return nil, ErrClosed
-	}
-	var config *tls.Config
-	port := "80"
-	if e.url.Scheme == "https" {
-		port = "443"
-		config = &tls.Config{RootCAs: p.cas.get(0), ServerName: cmp.Or(p.tlsName, e.url.Hostname())}
-	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	return dial(ctx, net.JoinHostPort(e.url.Hostname(), cmp.Or(e.url.Port(), port)), config)
+// A candidate has the properties that decide between endpoints, the most important one first. Lower
+// values are better.
+type candidate struct {
+	endpoint   *endpoint
+	freeIn     time.Duration
+	avoidedFor time.Duration
+	rank       int // the leader comes first, and the endpoint that the call has just tried last
+	attempts   int
 }
 
-func (p *pool) takeIdle(e *endpoint) (c *conn) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if last := len(e.idle) - 1; last >= 0 {
-		c, e.idle = e.idle[last], e.idle[:last]
-	}
-	return c
-}
-
-func (p *pool) giveBack(e *endpoint, c *conn) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	c.usedAt, e.idle = time.Now(), append(e.idle, c)
-	if p.closed.Load() {
-		e.closeIdle(c.usedAt)
-	}
-	e.closeIdle(c.usedAt.Add(-maxIdle))
-}
-
-func (p *pool) close() {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.closed.Store(true)
-	for _, e := range p.endpoints {
-		e.closeIdle(time.Now())
-	}
-}
-
-func (e *endpoint) closeIdle(usedUntil time.Time) {
-	for len(e.idle) > 0 && !e.idle[0].usedAt.After(usedUntil) {
-		e.idle[0].close()
-		e.idle = e.idle[1:]
-	}
+func (c candidate) isBetterThan(other candidate) bool {
+	return cmp.Or(
+		cmp.Compare(c.freeIn, other.freeIn),
+		cmp.Compare(c.avoidedFor, other.avoidedFor),
+		cmp.Compare(c.rank, other.rank),
+		cmp.Compare(c.attempts, other.attempts),
+	) < 0
 }

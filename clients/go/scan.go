@@ -19,14 +19,14 @@ type Range struct {
 }
 
 // Scan yields the entries of a range in the order of their keys, and fetches pages as it needs them.
-// An error ends it.
+// An error ends it. It waits for a rate limit for as long as the context allows.
 func (k *Keyspace) Scan(ctx context.Context, r Range) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		left := math.MaxInt
 		if r.Limit != 0 {
 			left = r.Limit
 		}
-		for position := r.bounds(); position != "" && left != 0; {
+		for position := r.bounds(); position != nil && left != 0; {
 			rows, next, err := k.page(ctx, r, position, left)
 			if err != nil {
 				yield(Entry{}, err)
@@ -42,24 +42,27 @@ func (k *Keyspace) Scan(ctx context.Context, r Range) iter.Seq2[Entry, error] {
 	}
 }
 
-func (r Range) bounds() string {
+func (r Range) bounds() []string {
 	encode := func(key string) string { return base64URL.EncodeToString([]byte(key)) }
-	return fmt.Sprintf("prefix64=%s&start64=%s&end64=%s&reverse=%t&", encode(r.Prefix), encode(r.Start), encode(r.End), r.Reverse)
+	return []string{"prefix64=" + encode(r.Prefix), "start64=" + encode(r.Start), "end64=" + encode(r.End), fmt.Sprint("reverse=", r.Reverse)}
 }
 
-func (k *Keyspace) page(ctx context.Context, r Range, position string, left int) (rows []row, next string, err error) {
-	err = k.run(ctx, &call{
+// page takes the parameters that say where the page begins, and returns those of the next page, or nil.
+func (k *Keyspace) page(ctx context.Context, r Range, position []string, left int) (rows []row, next []string, err error) {
+	c := k.newCall(ctx, request{
 		method: http.MethodGet,
 		path:   "/kv/" + k.name,
-		query:  fmt.Sprintf("%svalues=%t&limit=%d&", position, !r.KeysOnly, min(left, 1000)),
+		query:  append(position, fmt.Sprint("values=", !r.KeysOnly), fmt.Sprint("limit=", min(left, 1000))),
 		read: func(a *answer) (failure *Error) {
 			rows, failure = a.rows(0)
 			return failure
 		},
 	})
+	c.onRateLimit = waitBeyondTimeout
+	err = c.run(ctx)
 	last := len(rows) - 1
 	if err != nil || last < 0 || rows[last].Cursor == "" {
-		return rows, "", err
+		return rows, nil, err
 	}
-	return rows[:last], "cursor=" + url.QueryEscape(rows[last].Cursor) + "&", nil
+	return rows[:last], []string{"cursor=" + url.QueryEscape(rows[last].Cursor)}, nil
 }

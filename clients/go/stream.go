@@ -6,8 +6,10 @@ import (
 	"context"
 	"encoding/json"
 	"io"
+	"log/slog"
 	"net/http"
 	"net/url"
+	"os"
 	"strings"
 	"time"
 )
@@ -17,56 +19,76 @@ const (
 	maxEventBytes    = 8 << 20
 )
 
+// A position says where a watch goes on.
+type position struct {
+	cursor string // the parameter "from"
+	// isInList is set until the watch has the cursor after the list of all keys. A cursor within the list
+	// is of no use to the application, which could not tell that its copy is incomplete.
+	isInList bool
+	// hasStarted is set when the application has got an EventStart.
+	hasStarted bool
+}
+
 // A stream has the server-sent events of one connection of a watch.
 type stream struct {
 	*answer
-	conn *conn
-	pool *pool
+	client *Client
 }
 
 // openStream sends no "Accept: text/event-stream", with which nodes hide a 503 and a 410.
-func (k *Keyspace) openStream(ctx context.Context, options WatchOptions) (opened *stream, err error) {
-	query := url.Values{"from": {options.From}, "prefix": {options.Prefix}}
-	if options.AllChanges {
-		query.Set("changes", "all")
-	}
-	err = k.run(ctx, &call{
-		method: http.MethodGet,
-		path:   "/watch/" + k.name,
-		query:  query.Encode() + "&",
-		read:   (*answer).foreign,
-		openStream: func(c *conn, a *answer) {
-			c.maxSilence, c.deadline = maxStreamSilence, time.Time{}
-			opened = &stream{a, c, k.client.pool}
-		},
+func (k *Keyspace) openStream(ctx context.Context, options WatchOptions, from *position, waits retryAfters) (opened *stream, err error) {
+	c := k.newCall(ctx, request{
+		method:     http.MethodGet,
+		path:       "/watch/" + k.name,
+		query:      []string{"from=" + url.QueryEscape(from.cursor), "prefix=" + url.QueryEscape(options.Prefix)},
+		read:       (*answer).foreign,
+		openStream: func(a *answer) { opened = &stream{a, k.client} },
 	})
+	c.waits = waits
+	if options.AllChanges {
+		c.query = append(c.query, "changes=all")
+	}
+	if from.isInList {
+		c.header = append(c.header, headerField{"Prefer", "resumable-list"})
+	}
+	err = c.run(ctx)
 	return opened, err
 }
 
-// read advances the cursor until the stream ends. It returns nil when emit has returned false.
-func (s *stream) read(ctx context.Context, cursor *string, emit func(Event) bool) error {
-	defer s.conn.close()
-	defer context.AfterFunc(ctx, s.conn.close)()
-	if *cursor == FromStart && !emit(Event{Type: EventStart}) {
-		return nil
+// read advances the position until the stream ends. It returns nil when emit has returned false.
+func (s *stream) read(ctx context.Context, at *position, emit func(Event) bool) error {
+	defer s.Body.Close()
+	if at.cursor == FromStart {
+		if at.hasStarted {
+			slog.Warn("kvorum: a watch lists its keys again from the start", "endpoint", s.endpoint.String())
+		}
+		at.hasStarted = true
+		if !emit(Event{Type: EventStart}) {
+			return nil
+		}
 	}
 	lines := bufio.NewScanner(s.Body)
 	lines.Buffer(nil, maxEventBytes)
-	fields := map[string]string{}
-	for ctx.Err() == nil && !s.pool.closed.Load() && lines.Scan() {
+	fields, isListed := map[string]string{}, !at.isInList
+	for s.client.reasonToStop(ctx) == nil && lines.Scan() {
 		if line := lines.Text(); line != "" {
 			name, value, _ := strings.Cut(line, ":")
 			fields[name] = strings.TrimPrefix(value, " ")
 			continue
 		}
 		event, err := s.event(fields["event"], fields["data"])
-		if err != nil || event.Type != "" && !emit(event) {
+		if err != nil {
 			return err
 		}
-		if id := fields["id"]; id != "" && id != *cursor {
-			if *cursor = id; !emit(Event{Type: EventCursor, Cursor: id}) {
-				return nil
-			}
+		isListed = isListed || event.Type == EventListed
+		isListedKey := !isListed && event.Type == EventPut
+		wantsMore := event.Type == "" || emit(event)
+		if id := fields["id"]; id != "" && id != at.cursor {
+			at.cursor, at.isInList = id, isListedKey
+			wantsMore = wantsMore && (isListedKey || emit(Event{Type: EventCursor, Cursor: id}))
+		}
+		if !wantsMore {
+			return nil
 		}
 		clear(fields)
 	}
@@ -88,4 +110,26 @@ func (s *stream) event(name, data string) (Event, error) {
 		return Event{}, s.failure(s.StatusCode, "", "an event of the watch is unreadable")
 	}
 	return Event{Type: EventType(r.Type), Entry: r.entry()}, nil
+}
+
+// A streamBody gives up a node that is silent. The time that the application spends between two reads
+// doesn't count.
+type streamBody struct {
+	source   io.ReadCloser
+	watchdog *time.Timer // cancels the request
+	cancel   context.CancelCauseFunc
+}
+
+func (b *streamBody) Read(p []byte) (int, error) {
+	b.watchdog.Reset(maxStreamSilence)
+	n, err := b.source.Read(p)
+	if hasFired := !b.watchdog.Stop(); hasFired && err != nil {
+		err = os.ErrDeadlineExceeded
+	}
+	return n, err
+}
+
+func (b *streamBody) Close() error {
+	b.cancel(nil)
+	return b.source.Close()
 }

@@ -38,7 +38,7 @@ func (k *Keyspace) Transact(ctx context.Context, function func(*Tx) error) error
 	defer turns.take(ctx, conflict.Key, time.Until(deadline))()
 	var pauses backoff
 	for pause := time.Duration(0); conflict != nil; pause = pauses.next() / 8 {
-		if stop := sleepBefore(ctx, deadline, pause); stop != nil {
+		if stop := k.client.sleepBefore(ctx, deadline, pause); stop != nil {
 			conflict.Detail = "others keep changing the keys of the transaction"
 			return fmt.Errorf("kvorum: %w: %w", stop, conflict)
 		}

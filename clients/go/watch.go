@@ -6,11 +6,14 @@ import (
 	"errors"
 	"iter"
 	"log/slog"
+	"sync/atomic"
 	"time"
 )
 
 // FromStart as [WatchOptions.From] lists all existing keys first.
 const FromStart = "start"
+
+const fromNow = "now"
 
 // A kubelet may take over a minute to replace the file of a token.
 const maxUnauthenticated = 2 * time.Minute
@@ -52,21 +55,23 @@ type Event struct {
 // node by themselves, and a change may then come twice.
 //
 // The events end with an error: that of the context, a node's rejection, or [ErrHistoryGone]. A watch
-// from [FromStart] without AllChanges lists the keys again in place of the last.
+// from [FromStart] lists the keys again in place of the last, unless it has AllChanges and its list is
+// complete. A further loop over the events goes on where the previous loop has stopped.
 func (k *Keyspace) Watch(ctx context.Context, options WatchOptions) (iter.Seq2[Event, error], error) {
-	if options.From = cmp.Or(options.From, "now"); options.From == "now" {
+	first := position{cursor: cmp.Or(options.From, fromNow), isInList: options.From == FromStart}
+	if first.cursor == fromNow {
 		ctx, cancel := context.WithTimeout(ctx, k.client.timeout)
 		defer cancel()
-		err := k.follow(ctx, options, func(event Event) bool {
-			options.From = event.Cursor
-			return event.Type != EventCursor
-		})
-		if err != nil {
+		if err := k.follow(ctx, options, &first, func(event Event) bool { return event.Type != EventCursor }); err != nil {
 			return nil, err
 		}
 	}
+	var stoppedAt atomic.Pointer[position]
+	stoppedAt.Store(&first)
 	return func(yield func(Event, error) bool) {
-		err := k.follow(ctx, options, func(event Event) bool {
+		at := *stoppedAt.Load()
+		defer stoppedAt.Store(&at)
+		err := k.follow(ctx, options, &at, func(event Event) bool {
 			return event.Type == EventCursor && !options.Cursors || yield(event, nil)
 		})
 		if err != nil {
@@ -76,25 +81,25 @@ func (k *Keyspace) Watch(ctx context.Context, options WatchOptions) (iter.Seq2[E
 }
 
 // follow reads one stream after the other. It returns nil when emit has returned false.
-func (k *Keyspace) follow(ctx context.Context, options WatchOptions, emit func(Event) bool) error {
+func (k *Keyspace) follow(ctx context.Context, options WatchOptions, at *position, emit func(Event) bool) error {
 	var pauses backoff
 	var connectedAt, rejectedAt time.Time
-	listsAgain := options.From == FromStart && !options.AllChanges
+	waits := retryAfters{}
 	for {
-		events, err := k.openStream(ctx, options)
+		events, err := k.openStream(ctx, options, at, waits)
 		if err == nil {
 			connectedAt, rejectedAt = time.Now(), time.Time{}
-			err = events.read(ctx, &options.From, emit)
+			err = events.read(ctx, at, emit)
 			if time.Since(connectedAt) > time.Second {
 				pauses = backoff{}
 			}
 		}
 		last := lastAttempt(err)
 		switch {
-		case last == nil || events == nil && options.From == "now":
+		case last == nil || events == nil && at.cursor == fromNow:
 			return err
-		case errors.Is(err, ErrHistoryGone) && listsAgain:
-			options.From = FromStart
+		case mustListAgain(options, at, last):
+			at.cursor, at.isInList = FromStart, true
 		case last.Type == "unauthenticated" && !connectedAt.IsZero():
 			if rejectedAt = cmp.Or(rejectedAt, time.Now()); time.Since(rejectedAt) > maxUnauthenticated {
 				return err
@@ -102,11 +107,20 @@ func (k *Keyspace) follow(ctx context.Context, options WatchOptions, emit func(E
 		case !last.isTransient():
 			return err
 		}
-		if stop := sleep(ctx, max(pauses.next(), last.retryAfter)); stop != nil {
+		if stop := k.client.sleep(ctx, max(pauses.next(), k.client.pool.firstFreeIn(waits))); stop != nil {
 			return stop
 		}
-		if events == nil && !errors.Is(err, ErrHistoryGone) {
+		if events == nil && (last.isTransient() || last.Type == "unauthenticated") {
 			slog.Warn("kvorum: a watch has no node, and keeps trying", "error", err)
 		}
 	}
+}
+
+// mustListAgain reports whether a new list of all keys is the remedy for a failure.
+func mustListAgain(options WatchOptions, at *position, failure *Error) bool {
+	if errors.Is(failure, ErrHistoryGone) {
+		return at.isInList || options.From == FromStart && !options.AllChanges
+	}
+	// A node that can't resume a list rejects the list's cursor.
+	return failure.Type == "bad-cursor" && at.isInList && at.cursor != FromStart
 }

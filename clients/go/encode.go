@@ -1,0 +1,123 @@
+package kvorum
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"unicode/utf8"
+)
+
+// The limits of the nodes.
+const (
+	maxKeyBytes   = 1024
+	maxValueBytes = 1 << 20
+)
+
+var methods = map[string]string{
+	"get": http.MethodGet, "put": http.MethodPut, "delete": http.MethodDelete, "touch": http.MethodPatch, "add": http.MethodPatch,
+}
+
+// asRequest returns the request that has only this operation. Its body is the operation's value.
+func (op Op) asRequest(keyspace string) (request, error) {
+	r := request{method: methods[op.kind], path: "/kv/" + keyspace, body: op.value, isWrite: op.isWrite()}
+	if survivesProxies(op.key) {
+		r.path += "/" + op.key
+	} else {
+		r.query = append(r.query, "key64="+base64URL.EncodeToString([]byte(op.key)))
+	}
+	for _, option := range op.options {
+		switch {
+		case option.value == "" || !isPrintableASCII(option.value):
+			return r, errors.New("kvorum: an option is empty, or not printable ASCII")
+		case option.header == "":
+			r.query = append(r.query, option.parameter+"="+option.value)
+		case !r.isWrite:
+			return r, fmt.Errorf("kvorum: a get takes no %s", option.header)
+		default:
+			r.header = append(r.header, headerField{option.header, option.value})
+			r.isIdempotent = r.isIdempotent || option.header == idempotencyHeader
+		}
+	}
+	return r, nil
+}
+
+// Proxies merge slashes, resolve dots, and decode twice.
+func survivesProxies(key string) bool {
+	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~:"
+	for segment := range strings.SplitSeq(key, "/") {
+		if segment == "" || segment[0] == '.' || strings.TrimLeft(segment, plain) != "" {
+			return false
+		}
+	}
+	return true
+}
+
+// lineOptions has the members that options may add to each kind of line.
+var lineOptions = map[string][]string{
+	"put":    {"ifMatch", "ifNoneMatch", "ttl"},
+	"delete": {"ifMatch", "ifNoneMatch"},
+	"touch":  {"ifMatch", "ifNoneMatch", "ttl"},
+	"add":    {"ifMatch", "ifNoneMatch", "ttl", "by", "min", "max"},
+	"check":  {"ifMatch", "ifNoneMatch"},
+}
+
+// checkAsLine finds the faults for which a node would reject the operation's whole batch.
+func (op Op) checkAsLine() error {
+	invalid := func(status int, problemType, detail string) error {
+		return &Error{Status: status, Type: problemType, Detail: detail, Key: op.key}
+	}
+	switch {
+	case op.key == "":
+		return invalid(http.StatusBadRequest, "bad-key", "the key is empty")
+	case len(op.key) > maxKeyBytes:
+		return invalid(http.StatusRequestURITooLong, "key-too-long", "the key has more than 1024 bytes")
+	case len(op.value) > maxValueBytes:
+		return invalid(http.StatusRequestEntityTooLarge, "body-too-large", "the value has more than 1 MiB")
+	}
+	for _, option := range op.options {
+		if !slices.Contains(lineOptions[op.kind], option.member) {
+			name := option.parameter + option.header
+			return invalid(http.StatusBadRequest, "bad-body", fmt.Sprintf("%s in a batch takes no option %q", op.kind, name))
+		}
+	}
+	return nil
+}
+
+// appendLine appends the operation as a line of a batch. It must have passed checkAsLine.
+func (op Op) appendLine(text []byte) []byte {
+	text = append(append(append(text, `{"op":"`...), op.kind...), '"')
+	text = appendMember(text, "key", []byte(op.key))
+	if op.kind == "put" {
+		text = appendMember(text, "value", op.value)
+	}
+	for i, option := range op.options {
+		if !op.isOverridden(i) {
+			text = appendMember(text, option.member, []byte(option.value))
+		}
+	}
+	return append(text, "}\n"...)
+}
+
+// isOverridden reports whether a later option sets the same member as the option at this index.
+func (op Op) isOverridden(index int) bool {
+	return slices.ContainsFunc(op.options[index+1:], func(o Option) bool { return o.member == op.options[index].member })
+}
+
+// appendMember appends a comma and a member of a JSON object. Bytes that aren't UTF-8 go in base64, and
+// so do control characters, which JSON would escape at six times their size.
+func appendMember(text []byte, name string, value []byte) []byte {
+	text = append(append(text, `,"`...), name...)
+	if !utf8.Valid(value) || slices.ContainsFunc(value, func(b byte) bool { return b < ' ' }) {
+		return append(base64URL.AppendEncode(append(text, `64":"`...), value), '"')
+	}
+	text = append(text, `":"`...)
+	copied := 0
+	for i, b := range value {
+		if b == '"' || b == '\\' {
+			text, copied = append(append(text, value[copied:i]...), '\\'), i
+		}
+	}
+	return append(append(text, value[copied:]...), '"')
+}

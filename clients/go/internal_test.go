@@ -1,0 +1,57 @@
+package kvorum
+
+import (
+	"bytes"
+	"encoding/json"
+	"net/http"
+	"testing"
+	"time"
+)
+
+func TestOverlappingWaitsCountOnceAndAnAnswerEndsTheSilence(t *testing.T) {
+	start, e := time.Now(), &endpoint{}
+	at := func(millis time.Duration) time.Time { return start.Add(millis * time.Millisecond) }
+	expect := func(now time.Time, want bool) {
+		t.Helper()
+		if got := e.isSilent(now); got != want {
+			t.Errorf("after %v, isSilent is %t", now.Sub(start), got)
+		}
+	}
+	e.beginAttempt(at(0))
+	e.beginAttempt(at(100))
+	e.endAttempt(at(600))
+	e.endAttempt(at(700))
+	expect(at(5000), false)
+	e.beginAttempt(at(5000))
+	expect(at(5299), false)
+	expect(at(5300), true)
+	e.heardAt(at(5400))
+	expect(at(6399), false)
+}
+
+func TestARateLimitMakesBatchesSmallAgain(t *testing.T) {
+	var size batchSize
+	now := time.Now()
+	for second := range time.Duration(100) {
+		size.learn(now.Add(second*1001*time.Millisecond), 40, nil)
+	}
+	before := size.get()
+	size.learn(now, 1, &Error{Status: http.StatusTooManyRequests})
+	if before != 10 || size.get() != 1 {
+		t.Errorf("the size is %d at 40 calls a second, and %d after a 429", before, size.get())
+	}
+}
+
+func FuzzALineKeepsItsBytes(f *testing.F) {
+	for b := range 256 {
+		f.Add([]byte{'a', byte(b), byte(b), 'z'})
+	}
+	f.Add([]byte("naïve \u2028 \"\\"))
+	f.Fuzz(func(t *testing.T, value []byte) {
+		var r row
+		err := json.Unmarshal(OpPut(string(value), value).appendLine(nil), &r)
+		if entry := r.entry(); err != nil || entry.Key != string(value) || !bytes.Equal(entry.Value, value) {
+			t.Errorf("got %+v and the error %v", entry, err)
+		}
+	})
+}

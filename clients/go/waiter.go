@@ -1,0 +1,81 @@
+package kvorum
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"time"
+)
+
+const maxSlowdown = 30 * time.Second
+
+// A waiter waits for a lock. Its polls may share a rate limit with the renewals of the lock's holder, so
+// it polls less often while it meets that limit.
+type waiter struct {
+	keyspace    *Keyspace
+	key, holder string
+
+	waits    retryAfters // of all its requests
+	pauses   backoff
+	slowdown time.Duration // is added to each pause
+}
+
+func (w *waiter) acquire(ctx context.Context, ttl time.Duration) (*Lock, error) {
+	for {
+		lock, err := w.keyspace.tryLock(ctx, w.key, ttl, w.holder, w.waits)
+		if last := lastAttempt(err); last != nil && last.isTransient() && ctx.Err() == nil && !errors.Is(err, ErrClosed) {
+			slog.Warn("kvorum: a lock has no node, and keeps trying", "error", err)
+		} else if err != ErrLocked {
+			return lock, err
+		}
+		if stop := w.awaitRelease(ctx, err); stop != nil {
+			return nil, stop
+		}
+	}
+}
+
+// awaitRelease polls until the lock may be free, because a read costs less than a write that fails. The
+// reason is the error of the last try to take the lock.
+func (w *waiter) awaitRelease(ctx context.Context, reason error) error {
+	for err := reason; ; {
+		if stop := w.keyspace.client.sleep(ctx, w.pauseAfter(err)); stop != nil {
+			return fmt.Errorf("%w: %w", stop, reason)
+		}
+		var found Entry
+		found, err = w.send(ctx, OpGet(w.key))
+		switch {
+		case err == nil && string(found.Value) == w.holder: // a request whose answer was lost has taken it
+			if _, err = w.send(ctx, OpDelete(w.key, IfMatch(found.ETag))); err == nil {
+				return nil
+			}
+		case err == nil:
+			reason = ErrLocked
+		case isRateLimited(err) || ctx.Err() != nil:
+		case errors.Is(err, context.DeadlineExceeded) && reason == ErrLocked:
+		default:
+			return nil
+		}
+	}
+}
+
+// pauseAfter takes the error of the last request, or nil.
+func (w *waiter) pauseAfter(err error) time.Duration {
+	if isRateLimited(err) {
+		w.slowdown = min(max(2*w.slowdown, 2*time.Second), maxSlowdown)
+	} else {
+		w.slowdown -= w.slowdown / 8
+	}
+	return max(w.pauses.next()+jitter(w.slowdown), w.keyspace.client.pool.firstFreeIn(w.waits))
+}
+
+func (w *waiter) send(ctx context.Context, op Op) (Entry, error) {
+	deadline := deadlineOf(ctx, w.keyspace.client.timeout)
+	return w.keyspace.sendAlone(ctx, op, &call{deadline: deadline, waits: w.waits, onRateLimit: failAtOnce})
+}
+
+func isRateLimited(err error) bool {
+	last := lastAttempt(err)
+	return last != nil && last.Status == http.StatusTooManyRequests
+}

@@ -18,7 +18,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     permissions:
-      contents: write # creates the release
+      contents: write # creates the release, and the tag of the Go client
     env:
       IMAGES: target/release-tree/kvnode/bin/images
       REGISTRY: ${{ vars.REGISTRY }}
@@ -64,3 +64,8 @@ jobs:
         run: |
           gh release create "$GITHUB_REF_NAME" target/release/* --verify-tag --title "Kvorum ${GITHUB_REF_NAME#v}" \
             --notes "See the [changelog]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md)."
+      - name: Tag the Go client, whose versions Go takes only from tags with its folder
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          gh api "repos/$GITHUB_REPOSITORY/git/refs" -f ref="refs/tags/clients/go/$GITHUB_REF_NAME" -f sha="$(git rev-parse HEAD)"

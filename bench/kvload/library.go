@@ -20,7 +20,7 @@ func dialLibrary(target, op string, connections int) ([]client, error) {
 		return nil, errors.New("-client takes only put and get")
 	}
 	config, keyspace := kv.ConfigFromEnv(), ""
-	config.Endpoints, config.MaxCalls = strings.Split(target, ","), connections
+	config.Endpoints = strings.Split(target, ",")
 	for i, base := range config.Endpoints {
 		config.Endpoints[i], keyspace, _ = strings.Cut(base, "/kv/")
 	}

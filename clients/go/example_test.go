@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"net/http"
 	"time"
 
 	"kvorum.dev/kvorum"
@@ -31,6 +32,20 @@ func Example() {
 	// users/ada Ada
 	// users/bob Bob
 	// put orders/17 paid
+}
+
+func ExampleConfig_transport() {
+	client, err := connectThroughProxy()
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer client.Close()
+}
+
+func connectThroughProxy() (*kvorum.Client, error) {
+	config := kvorum.ConfigFromEnv()
+	config.Transport = &http.Transport{Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: 64}
+	return kvorum.New(config)
 }
 
 func paint(ctx context.Context, shop *kvorum.Keyspace) error {

@@ -110,10 +110,10 @@ func (a *answer) rows(atLeast int) ([]row, *Error) {
 	if a.StatusCode != http.StatusOK && a.StatusCode != http.StatusPreconditionFailed || !a.hasType("application/x-ndjson") {
 		return nil, a.foreign()
 	}
-	var rows []row
+	rows := make([]row, 0, atLeast)
 	for line := range bytes.Lines(a.body) {
 		rows = append(rows, row{})
-		if err := json.Unmarshal(line, &rows[len(rows)-1]); err != nil {
+		if err := rows[len(rows)-1].parse(line); err != nil {
 			return nil, &Error{Endpoint: a.endpoint.String(), cause: err}
 		}
 	}
@@ -121,34 +121,6 @@ func (a *answer) rows(atLeast int) ([]row, *Error) {
 		return nil, &Error{Endpoint: a.endpoint.String(), cause: io.ErrUnexpectedEOF}
 	}
 	return rows, nil
-}
-
-// A row is a line of a scan or of routes, the result of a line of a batch, or the data of an event.
-type row struct {
-	Status               int
-	Type, Detail, Reason string
-	Key, Value           string
-	Key64, Value64       encodedBytes
-	ETag, Cursor         string
-	TTLMs                int64
-	Node, Leader         string
-	HashFrom, HashTo     int64
-}
-
-func (r *row) entry() Entry {
-	return Entry{
-		Key:   r.Key + string(r.Key64),
-		Value: append([]byte(r.Value), r.Value64...),
-		ETag:  parseETag(r.ETag),
-		TTL:   time.Duration(r.TTLMs) * time.Millisecond,
-	}
-}
-
-type encodedBytes []byte
-
-func (b *encodedBytes) UnmarshalText(text []byte) (err error) {
-	*b, err = base64URL.AppendDecode(nil, text)
-	return err
 }
 
 // parseETag returns 0 for one that no node sends. Proxies turn "7" into W/"7" or "7-gzip".

@@ -83,7 +83,7 @@ func (k *Keyspace) Batch(ctx context.Context, ops ...Op) ([]Result, error) {
 func (k *Keyspace) sendPart(ctx context.Context, lines []*line) error {
 	p := k.newPart(lines, deadlineOf(ctx, k.client.timeout))
 	p.onRateLimit = waitBeyondTimeout
-	err := p.run(ctx)
+	err := p.repeat(ctx, p.attempt)
 	rejection := lastAttempt(err)
 	switch {
 	case rejection == nil || !rejection.mayBeDueToOneLine():

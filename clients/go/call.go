@@ -16,7 +16,7 @@ const maxDoubt = 5 * time.Minute
 var errTooLateToRepeat = errors.New("kvorum: it is too late to repeat the write safely")
 
 // A call sends a request until it has a result. It follows the rules that ../cases.json has for all
-// clients. Use run, or else begin, then attempt and awaitRetry in turns, and end.
+// clients.
 type call struct {
 	request
 	keyspace *Keyspace
@@ -59,19 +59,30 @@ func (k *Keyspace) newCall(ctx context.Context, r request) *call {
 	return &call{request: r, keyspace: k, deadline: deadlineOf(ctx, k.client.timeout)}
 }
 
+// run is for a request that succeeds or fails as a whole.
 func (c *call) run(ctx context.Context) error {
+	err := c.repeat(ctx, func(ctx context.Context) *Error {
+		failure := c.attempt(ctx)
+		c.setDoubt(failure != nil && !failure.isResult() && (c.inDoubt || c.isWrite && failure.mayHaveApplied()))
+		return failure
+	})
+	return unknownIf(c.inDoubt, err)
+}
+
+// repeat calls a function that makes one attempt and then calls setDoubt, until the function returns nil.
+// The error says why the call has given up, but not whether its outcome is unknown.
+func (c *call) repeat(ctx context.Context, attempt func(context.Context) *Error) error {
 	if err := c.begin(ctx); err != nil {
 		return err
 	}
 	defer c.end()
 	for {
-		failure := c.attempt(ctx)
+		failure := attempt(ctx)
 		if failure == nil {
 			return nil
 		}
-		c.setDoubt(!failure.isResult() && (c.inDoubt || c.isWrite && failure.mayHaveApplied()))
 		if err := c.awaitRetry(ctx, failure); err != nil {
-			return unknownIf(c.inDoubt, err)
+			return err
 		}
 	}
 }
@@ -126,7 +137,7 @@ func (c *call) leavePlace() {
 
 func (c *call) isRepeatable() bool { return !c.isWrite || c.isIdempotent || c.writerTag != "" }
 
-// attempt returns nil for a success. After a failure, its caller must call setDoubt.
+// attempt returns nil for a success.
 func (c *call) attempt(ctx context.Context) *Error {
 	client := c.keyspace.client
 	if c.latest == nil {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"net/http"
+	"reflect"
 	"testing"
 	"time"
 )
@@ -52,6 +53,27 @@ func FuzzALineKeepsItsBytes(f *testing.F) {
 		err := json.Unmarshal(OpPut(string(value), value).appendLine(nil), &r)
 		if entry := r.entry(); err != nil || entry.Key != string(value) || !bytes.Equal(entry.Value, value) {
 			t.Errorf("got %+v and the error %v", entry, err)
+		}
+	})
+}
+
+func FuzzAPlainResultIsReadAsJSON(f *testing.F) {
+	for _, line := range []string{`{"status":201,"etag":"\"8\""}` + "\n", `{"status":200,"etag":"\"8\"","value":"Ada"}` + "\n"} {
+		if !new(row).parsePlainResult([]byte(line)) {
+			f.Errorf("%q doesn't count as plain", line)
+		}
+		for at := range line {
+			f.Add(line[:at])
+			for _, other := range []string{"", "7", `"`, `\`, `\"`, `\n`, "\x00", "\xff", "é"} {
+				f.Add(line[:at] + other + line[at+1:])
+			}
+		}
+	}
+	f.Fuzz(func(t *testing.T, line string) {
+		var got, want row
+		gotErr, wantErr := got.parse([]byte(line)), json.Unmarshal([]byte(line), &want)
+		if (gotErr == nil) != (wantErr == nil) || got.Status != want.Status || !reflect.DeepEqual(got.entry(), want.entry()) {
+			t.Errorf("got %+v and %v, want %+v and %v", got, gotErr, want, wantErr)
 		}
 	})
 }

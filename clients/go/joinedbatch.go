@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"runtime"
 	"slices"
 	"time"
 )
@@ -50,29 +51,22 @@ func newJoinedBatch(l *lane, calls []*joinedCall) *joinedBatch {
 }
 
 func (b *joinedBatch) send(own ticket) {
-	if err := b.repeat(); err != nil {
+	if err := b.part.repeat(b.ctx, b.attempt); err != nil {
 		b.update(func(c *joinedCall) { b.giveUp(c, err) })
 	}
+	// The callers that have just been woken run first. Their next calls then get into the next batch.
+	runtime.Gosched()
 	b.lane.end(own, b.valueBytes/len(b.calls))
 }
 
-// repeat returns why it has given up on the calls that are still open.
-func (b *joinedBatch) repeat() error {
-	if err := b.part.begin(b.ctx); err != nil {
-		return err
+// attempt returns nil if no call is open any more.
+func (b *joinedBatch) attempt(ctx context.Context) *Error {
+	if !b.prepareAttempt() {
+		return nil
 	}
-	defer b.part.end()
-	for b.prepareAttempt() {
-		failure := b.part.attempt(b.ctx)
-		b.update(b.takeResult)
-		if failure == nil {
-			break
-		}
-		if err := b.part.awaitRetry(b.ctx, failure); err != nil {
-			return err
-		}
-	}
-	return nil
+	failure := b.part.attempt(ctx)
+	b.update(b.takeResult)
+	return failure
 }
 
 // prepareAttempt leaves out the lines for which no call waits, and reports whether any line is left.

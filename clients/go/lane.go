@@ -179,9 +179,6 @@ func (l *lane) take(size int) []*joinedCall {
 	taken := make([]*joinedCall, 0, len(candidates))
 	var passedOver []*joinedCall
 	written, bytes := map[string]bool{}, 0
-	if candidates[0].op.isWrite() {
-		written = make(map[string]bool, len(candidates))
-	}
 	for _, c := range candidates {
 		if written[c.op.key] || bytes >= maxPartBytes {
 			passedOver = append(passedOver, c)

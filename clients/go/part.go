@@ -84,23 +84,6 @@ func (k *Keyspace) newPart(lines []*line, deadline time.Time) *part {
 	return &part{&call{request: k.batchRequest(lines), keyspace: k, deadline: deadline}, slices.Clone(lines)}
 }
 
-// run returns why it has given up on the lines that are still open.
-func (p *part) run(ctx context.Context) error {
-	if err := p.begin(ctx); err != nil {
-		return err
-	}
-	defer p.end()
-	for {
-		failure := p.attempt(ctx)
-		if failure == nil {
-			return nil
-		}
-		if err := p.awaitRetry(ctx, failure); err != nil {
-			return err
-		}
-	}
-}
-
 // attempt returns nil if no line is open any more.
 func (p *part) attempt(ctx context.Context) *Error {
 	hasRows := false

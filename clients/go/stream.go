@@ -22,8 +22,8 @@ const (
 // A position says where a watch goes on.
 type position struct {
 	cursor string // the parameter "from"
-	// isInList is set until the watch has the cursor after the list of all keys. A cursor within the list
-	// is of no use to the application, which could not tell that its copy is incomplete.
+	// isInList is set while the cursor is FromStart, or the id of a listed key. The application never gets
+	// such an id, because a watch that began there would not tell it that a list is under way.
 	isInList bool
 	// hasStarted is set when the application has got an EventStart.
 	hasStarted bool

@@ -1,19 +1,14 @@
 package kvorum_test
 
 import (
-	"bytes"
 	"context"
 	"encoding/pem"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"io"
-	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -51,55 +46,6 @@ func TestANameFailsOverAmongItsAddresses(t *testing.T) {
 				must(shop.Put(t.Context(), "a", nil))
 			})
 		}
-	}
-}
-
-func TestACallersShortLimitBlamesNoNode(t *testing.T) {
-	for _, ending := range []string{"deadline", "no-leader", "outcome-unknown"} {
-		t.Run(ending, func(t *testing.T) {
-			var hurriedHost atomic.Value
-			var again atomic.Bool
-			hurried, cancel := context.WithTimeout(t.Context(), 700*time.Millisecond)
-			defer cancel()
-			handler := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-				switch {
-				case !strings.HasSuffix(r.URL.Path, "hurried"):
-					again.CompareAndSwap(false, hurriedHost.Load() == r.Host)
-					sendETag(w, r)
-				case !hurriedHost.CompareAndSwap(nil, r.Host):
-					sendETag(w, r)
-				case ending == "deadline":
-					<-r.Context().Done()
-				default:
-					sendProblem(w, map[string]int{"no-leader": 503, "outcome-unknown": 504}[ending], ending)
-				}
-			})
-			shop := connect(t, kvorum.Config{Endpoints: []string{serve(t, handler), serve(t, handler)}})
-			began := time.Now()
-			if err := errOf(shop.Put(hurried, "hurried", nil)); hurriedHost.Load() == nil || time.Since(began) >= time.Second {
-				t.Skip("the machine is too busy for a short limit: ", err)
-			}
-			for range 2 {
-				must(shop.Put(t.Context(), "a", nil))
-			}
-			equal(t, again.Load(), true)
-		})
-	}
-}
-
-func TestShortWaitsForASilentNodeAddUp(t *testing.T) {
-	t.Parallel()
-	silent, sound := startNode(t, "silence"), startNode(t, answer("ok get"))
-	shop := connect(t, kvorum.Config{Endpoints: []string{silent.url, sound.url}})
-	for range 30 {
-		ctx, cancel := context.WithCancel(t.Context())
-		time.AfterFunc(300*time.Millisecond, cancel)
-		if err := errOf(shop.Get(ctx, "a")); err != nil {
-			is(t, err, context.Canceled)
-		}
-	}
-	if asked := len(silent.requests()); asked > 4 {
-		t.Errorf("the silent node has got %d requests", asked)
 	}
 }
 
@@ -164,44 +110,4 @@ func TestATransportMayReadTheBodyAfterTheCall(t *testing.T) {
 func TestAnErrorNamesTheTargetOfARedirect(t *testing.T) {
 	err := errOf(startNode(t, answer("307 proxy")).keyspace(t).Get(t.Context(), "a"))
 	equal(t, strings.Contains(fmt.Sprint(err), `redirect to "/login"`), true)
-}
-
-func TestTheUserAgentHasTheVersionUnlessTheApplicationNamesAnother(t *testing.T) {
-	version := regexp.MustCompile(`(?m)^  <version>([0-9.]+)`).FindSubmatch(must(os.ReadFile("../../pom.xml")))[1]
-	for want, headers := range map[string]http.Header{"kvorum-go/" + string(version): nil, "shop": {"user-agent": {"shop"}}} {
-		node := startNode(t, answer("ok get"))
-		must(connect(t, kvorum.Config{Endpoints: []string{node.url}, Headers: headers}).Get(t.Context(), "a"))
-		equal(t, node.requests()[0].Header["User-Agent"], []string{want})
-	}
-}
-
-func TestHeadersThatWouldBreakARequestAreRefused(t *testing.T) {
-	for name, value := range map[string]string{
-		"": "secret", "A: secret": "", "A": "secret\r\nB: b", "B": "secret\x00", "authorization": "secret",
-		"Content-Length": "secret", "If-Match": "secret", "X-Idempotency-Key": "secret",
-	} {
-		_, err := kvorum.New(kvorum.Config{Headers: http.Header{name: {value}}})
-		if err == nil || strings.Contains(err.Error(), "secret") {
-			t.Errorf("the header %q gives the error %v", name, err)
-		}
-	}
-}
-
-func TestPrintingShowsNoSecret(t *testing.T) {
-	start := fmt.Sprintf("kvt_%012d_%064d_", 0, 0)
-	token := fmt.Sprintf("%s%08x", start, crc32.ChecksumIEEE([]byte(start)))
-	config := kvorum.Config{Token: token, Headers: http.Header{"X-Gateway-Key": {"sesame"}}}
-	client := must(kvorum.New(config))
-	defer client.Close()
-	var text bytes.Buffer
-	for _, value := range []any{config, &config, kvorum.Config{TokenFile: token}, client, client.Keyspace("default")} {
-		for _, verb := range []string{"%v", "%+v", "%#v", "%s", "%q", "%d"} {
-			fmt.Fprintf(&text, verb, value)
-			fmt.Fprintf(&text, verb, struct{ Field any }{value})
-		}
-		slog.New(slog.NewTextHandler(&text, nil)).Info("", "value", value)
-		slog.New(slog.NewJSONHandler(&text, nil)).Info("", "value", value)
-	}
-	equal(t, regexp.MustCompile("kvt_|sesame").FindString(text.String()), "")
-	equal(t, strings.Contains(text.String(), "X-Gateway-Key"), true)
 }

@@ -25,7 +25,7 @@ type waiter struct {
 func (w *waiter) acquire(ctx context.Context, ttl time.Duration) (*Lock, error) {
 	for {
 		lock, err := w.keyspace.tryLock(ctx, w.key, ttl, w.holder, w.waits)
-		if last := lastAttempt(err); last != nil && last.isTransient() && ctx.Err() == nil && !errors.Is(err, ErrClosed) {
+		if last := lastAttempt(err); last != nil && last.isTransient() {
 			slog.Warn("kvorum: a lock has no node, and keeps trying", "error", err)
 		} else if err != ErrLocked {
 			return lock, err
@@ -52,8 +52,8 @@ func (w *waiter) awaitRelease(ctx context.Context, reason error) error {
 			}
 		case err == nil:
 			reason = ErrLocked
-		case isRateLimited(err) || ctx.Err() != nil:
-		case errors.Is(err, context.DeadlineExceeded) && reason == ErrLocked:
+		case isRateLimited(err) || ctx.Err() != nil: // the next pause is longer, or ends the wait
+		case errors.Is(err, context.DeadlineExceeded) && reason == ErrLocked: // the holder likely still has it
 		default:
 			return nil
 		}

@@ -1,0 +1,55 @@
+package kvorum_test
+
+import (
+	"bytes"
+	"fmt"
+	"hash/crc32"
+	"log/slog"
+	"net/http"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"kvorum.dev/kvorum"
+)
+
+func TestTheUserAgentHasTheVersionUnlessTheApplicationNamesAnother(t *testing.T) {
+	version := regexp.MustCompile(`(?m)^  <version>([0-9.]+)`).FindSubmatch(must(os.ReadFile("../../pom.xml")))[1]
+	for want, headers := range map[string]http.Header{"kvorum-go/" + string(version): nil, "shop": {"user-agent": {"shop"}}} {
+		node := startNode(t, answer("ok get"))
+		must(connect(t, kvorum.Config{Endpoints: []string{node.url}, Headers: headers}).Get(t.Context(), "a"))
+		equal(t, node.requests()[0].Header["User-Agent"], []string{want})
+	}
+}
+
+func TestHeadersThatWouldBreakARequestAreRefused(t *testing.T) {
+	for name, value := range map[string]string{
+		"": "secret", "A: secret": "", "A": "secret\r\nB: b", "B": "secret\x00", "authorization": "secret",
+		"Content-Length": "secret", "If-Match": "secret", "X-Idempotency-Key": "secret",
+	} {
+		_, err := kvorum.New(kvorum.Config{Headers: http.Header{name: {value}}})
+		if err == nil || strings.Contains(err.Error(), "secret") {
+			t.Errorf("the header %q gives the error %v", name, err)
+		}
+	}
+}
+
+func TestPrintingShowsNoSecret(t *testing.T) {
+	start := fmt.Sprintf("kvt_%012d_%064d_", 0, 0)
+	token := fmt.Sprintf("%s%08x", start, crc32.ChecksumIEEE([]byte(start)))
+	config := kvorum.Config{Token: token, Headers: http.Header{"X-Gateway-Key": {"sesame"}}}
+	client := must(kvorum.New(config))
+	defer client.Close()
+	var text bytes.Buffer
+	for _, value := range []any{config, &config, kvorum.Config{TokenFile: token}, client, client.Keyspace("default")} {
+		for _, verb := range []string{"%v", "%+v", "%#v", "%s", "%q", "%d"} {
+			fmt.Fprintf(&text, verb, value)
+			fmt.Fprintf(&text, verb, struct{ Field any }{value})
+		}
+		slog.New(slog.NewTextHandler(&text, nil)).Info("", "value", value)
+		slog.New(slog.NewJSONHandler(&text, nil)).Info("", "value", value)
+	}
+	equal(t, regexp.MustCompile("kvt_|sesame").FindString(text.String()), "")
+	equal(t, strings.Contains(text.String(), "X-Gateway-Key"), true)
+}

@@ -353,7 +353,7 @@ func TestARequestHasTheContextValuesOfOneOfItsCalls(t *testing.T) {
 
 // Callers add to a few keys and put values from a slice that they reuse. They cancel at random, and the
 // node loses or refuses requests at random.
-func TestEachCallHappensOnceThroughFaultsAndCancellations(t *testing.T) {
+func TestEachCallHappensOnceDespiteFaultsAndCancellations(t *testing.T) {
 	for name, transport := range transports(t) {
 		t.Run(name, func(t *testing.T) {
 			node := &fakeNode{intercept: func(w http.ResponseWriter, r fakeRequest, carryOut func(http.ResponseWriter)) {

@@ -50,7 +50,7 @@ final class AsyncCall<T> extends QueuedCall {
     try {
       Optional<Executor> own = calls.settings().executor();
       own.orElse(SHARED_POOL).execute(own.isPresent() ? completion : loader.around(completion));
-    } catch (RejectedExecutionException shutDown) {
+    } catch (RejectedExecutionException | OutOfMemoryError shutDownOrWithoutThread) {
       completion.run();
     }
   }

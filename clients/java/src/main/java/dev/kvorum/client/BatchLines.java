@@ -126,6 +126,11 @@ final class BatchLines {
             AnswerJudge.outcomeOf(status));
     return Reply.of(
         new Failure.Answered(
-            endpoint, problem, row.optional("etag"), row.optional("ttlMs"), NOTHING));
+            endpoint,
+            problem,
+            row.optional("etag"),
+            row.optional("ttlMs"),
+            Optional.empty(),
+            NOTHING));
   }
 }

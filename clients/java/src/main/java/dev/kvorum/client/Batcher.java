@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +34,10 @@ final class Batcher {
   private final CallQueue queue;
   private final ThreadPoolExecutor threads;
   private final Set<Thread> senders = new HashSet<>();
+
+  /** Calls that were dropped as no thread could be started. They fail outside the lock. */
+  private final Queue<QueuedCall> stranded = new ConcurrentLinkedQueue<>();
+
   private int startingSenders;
   private boolean isTicking;
   private long sweptAtNanos = System.nanoTime();
@@ -65,6 +71,7 @@ final class Batcher {
           startThreads();
         }
       }
+      failStranded();
     }
     if (!goesAlone && own.isEmpty()) {
       return call.await();
@@ -76,24 +83,33 @@ final class Batcher {
     }
   }
 
-  private synchronized void endOwn(Batch batch) {
-    queueNow().end(batch);
-    startThreads();
+  private void endOwn(Batch batch) {
+    synchronized (this) {
+      queueNow().end(batch);
+      startThreads();
+    }
+    failStranded();
   }
 
   void submit(AsyncCall<?> call) {
-    String refusal;
-    synchronized (this) {
-      if (!isClosed && queueNow().offer(call)) {
-        startThreads();
-        return;
-      }
-      refusal =
-          isClosed
-              ? Transport.CLOSED
-              : "the queue of asynchronous calls has " + (CallQueue.BYTES_MAX >> 20) + " MiB";
+    Optional<String> refusal = offer(call);
+    if (refusal.isPresent()) {
+      fail(List.of(call), refusal.get());
     }
-    fail(List.of(call), refusal);
+    failStranded();
+  }
+
+  /** Returns why the call is refused, or nothing if it is queued. */
+  private synchronized Optional<String> offer(AsyncCall<?> call) {
+    if (isClosed) {
+      return Optional.of(Transport.CLOSED);
+    }
+    if (!queueNow().offer(call)) {
+      return Optional.of(
+          "the queue of asynchronous calls has " + (CallQueue.BYTES_MAX >> 20) + " MiB");
+    }
+    startThreads();
+    return Optional.empty();
   }
 
   private CallQueue queueNow() {
@@ -103,12 +119,33 @@ final class Batcher {
   private void startThreads() {
     while (startingSenders < queue.dueLanes()
         && startingSenders + senders.size() < calls.transport().connectionsMax()) {
-      threads.execute(this::sendWhileDue);
+      if (!tryStart(this::sendWhileDue)) {
+        if (startingSenders + senders.size() == 0) { // else another sender takes the calls later
+          stranded.addAll(queue.dropAll(call -> true));
+          notifyAll();
+        }
+        return;
+      }
       startingSenders++;
     }
     if (!isTicking && queue.waitingCalls() > 0) {
-      threads.execute(this::tickWhileCallsWait);
-      isTicking = true;
+      isTicking = tryStart(this::tickWhileCallsWait);
+    }
+  }
+
+  /** The error must not reach a caller, as its call is queued and might still be sent. */
+  private boolean tryStart(Runnable task) {
+    try {
+      threads.execute(task);
+      return true;
+    } catch (OutOfMemoryError noThread) {
+      return false;
+    }
+  }
+
+  private void failStranded() {
+    for (QueuedCall call = stranded.poll(); call != null; call = stranded.poll()) {
+      fail(List.of(call), "no thread can be started for it");
     }
   }
 
@@ -177,9 +214,12 @@ final class Batcher {
 
   /** While senders wait for nodes, the calls behind them still leave, or end at their deadlines. */
   private void tickWhileCallsWait() {
+    boolean goesOn;
     do {
       LockSupport.parkNanos(TICK_NANOS);
-    } while (tick());
+      goesOn = tick();
+      failStranded();
+    } while (goesOn);
   }
 
   private synchronized boolean tick() {
@@ -191,7 +231,9 @@ final class Batcher {
       if (!expired.isEmpty()) {
         String reason =
             "it has waited too long in the queue: limit the calls under way, or raise the timeout";
-        threads.execute(() -> fail(expired, reason));
+        if (!tryStart(() -> fail(expired, reason))) {
+          stranded.addAll(expired);
+        }
         notifyAll();
       }
     }

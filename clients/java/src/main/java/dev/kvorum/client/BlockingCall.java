@@ -39,7 +39,7 @@ final class BlockingCall extends QueuedCall {
   boolean mayWait() {
     return isJoinable
         && operation.value().length <= VALUE_BYTES_MAX
-        && timeoutNanos() >= TIMEOUT_NANOS_MIN
+        && begun.timeoutNanos() >= TIMEOUT_NANOS_MIN
         && !caller.isInterrupted();
   }
 

@@ -9,12 +9,14 @@ import dev.kvorum.client.call.RetryRules;
 import dev.kvorum.client.call.Transport;
 import dev.kvorum.client.call.WriterPool;
 import dev.kvorum.client.http.Failure;
+import dev.kvorum.client.http.ProblemDetail;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -25,17 +27,17 @@ import org.jspecify.annotations.Nullable;
  * hold for each line by itself. Only reads may have the same key.
  */
 final class BulkCall {
-  /**
-   * With these a node may reject a whole batch for one line, or for being a batch. A proxy may with
-   * any.
-   */
-  private static final Set<Integer> REJECTED_AS_WHOLE = Set.of(400, 403, 413, 501);
+  /** With these a node may reject a request for being a batch. A proxy may with any. */
+  private static final Set<Integer> REJECTED_AS_BATCH = Set.of(400, 403, 501);
 
   private final KeyspaceCalls calls;
   private final Consumer<List<QueuedCall>> onEnded;
   private final BooleanSupplier isStopped;
   private final List<Line> open = new ArrayList<>();
   private final List<QueuedCall> alone = new ArrayList<>();
+
+  /** The calls of a request that a node has rejected as a whole, perhaps for one of its lines. */
+  private final List<QueuedCall> suspects = new ArrayList<>();
 
   private static final class Line {
     final QueuedCall call;
@@ -86,7 +88,17 @@ final class BulkCall {
       batch.forEach(call -> call.end(neverSent, 0));
       onEnded.accept(batch);
     }
+    runInHalves(suspects);
     return alone;
+  }
+
+  private void runInHalves(List<QueuedCall> batch) {
+    int middle = batch.size() / 2;
+    for (var half : List.of(batch.subList(0, middle), batch.subList(middle, batch.size()))) {
+      if (!half.isEmpty()) {
+        alone.addAll(new BulkCall(calls, onEnded, isStopped).run(half));
+      }
+    }
   }
 
   private void repeatUntilEnded(Call call) {
@@ -137,7 +149,7 @@ final class BulkCall {
       if (line.place < replies.size()) {
         onReply(line, replies.get(line.place), call);
       } else {
-        onNoReply(line, attempt.end(), attempt.failure().orElseThrow());
+        onNoReply(line, attempt.end(), attempt.failure().orElseThrow(), operations.size());
       }
     }
     handOver();
@@ -161,24 +173,35 @@ final class BulkCall {
   }
 
   /** The request has failed as a whole, or its answer has ended before this line. */
-  private void onNoReply(Line line, AttemptEnd end, Failure failure) {
+  private void onNoReply(Line line, AttemptEnd end, Failure failure, int linesSent) {
     line.failure = failure;
     // No node answers a whole batch with the result of one key.
     switch (line.rules.after(end == AttemptEnd.RESULT ? AttemptEnd.UNTRUSTED : end)) {
       case AGAIN, AGAIN_WITHOUT_WRITER -> {}
       case RESULT, UNKNOWN -> fail(line);
-      case NOT_DONE -> {
-        if (failure
-            .problem()
-            .filter(p -> !p.isFromNode() || REJECTED_AS_WHOLE.contains(p.status()))
-            .isPresent()) {
-          alone.add(line.call);
-          line.isOpen = false;
-        } else {
-          fail(line);
-        }
-      }
+      case NOT_DONE -> onRejection(line, failure.problem(), linesSent);
     }
+  }
+
+  /** Nothing of the line was done, so it may go in another request. */
+  private void onRejection(Line line, Optional<ProblemDetail> problem, int linesSent) {
+    boolean isForOneLine = problem.filter(BulkCall::mayBeForOneLine).isPresent();
+    if (isForOneLine && linesSent > 1) {
+      suspects.add(line.call);
+    } else if (!isForOneLine && problem.filter(BulkCall::mayBeForBeingABatch).isPresent()) {
+      alone.add(line.call);
+    } else {
+      fail(line);
+    }
+    line.isOpen = false;
+  }
+
+  private static boolean mayBeForOneLine(ProblemDetail problem) {
+    return problem.is("bad-body") || (problem.isOfBadRequest() && problem.status() != 400);
+  }
+
+  private static boolean mayBeForBeingABatch(ProblemDetail problem) {
+    return !problem.isFromNode() || REJECTED_AS_BATCH.contains(problem.status());
   }
 
   private void fail(Line line) {

@@ -28,6 +28,7 @@ final class CallQueue {
   private final Map<Lane.Id, Lane> lanes = new HashMap<>();
 
   private final Deque<Lane> due = new ArrayDeque<>();
+  private final BatchBudget budget = new BatchBudget();
 
   /** Neither taken nor dropped. A dropped call keeps its place until its turn has come. */
   private final Set<QueuedCall> waiting = new LinkedHashSet<>();
@@ -107,7 +108,7 @@ final class CallQueue {
   /** The caller must {@link #finish} each call of the batch, and then {@link #end} it. */
   Optional<Batch> take() {
     for (Lane lane = due.poll(); lane != null; lane = due.poll()) {
-      List<QueuedCall> calls = lane.take(this::leavesAsDropped);
+      List<QueuedCall> calls = lane.take(budget.units(nowNanos), this::leavesAsDropped);
       calls.forEach(waiting::remove);
       Optional<Batch> batch =
           calls.isEmpty() ? Optional.empty() : Optional.of(lane.begin(calls, nowNanos));
@@ -135,6 +136,9 @@ final class CallQueue {
    */
   void finish(QueuedCall call, List<QueuedCall> dropped) {
     call.isFinished = true;
+    if (call.wasServedAtOnce()) {
+      budget.addServed(call, nowNanos);
+    }
     if (call.isOutcomeUnknown()) {
       for (QueuedCall later = call.next; later != null; later = later.next) {
         if (later.operation.isWrite() && waiting.remove(later)) {
@@ -168,7 +172,7 @@ final class CallQueue {
    */
   List<QueuedCall> expire() {
     return dropAll(
-        call -> call.begun.deadlineNanos() - nowNanos < call.timeoutNanos() / SENDING_PARTS);
+        call -> call.begun.deadlineNanos() - nowNanos < call.begun.timeoutNanos() / SENDING_PARTS);
   }
 
   List<QueuedCall> dropAll(Predicate<QueuedCall> isToDrop) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -17,7 +18,8 @@ record CallSettings(
     Optional<CallListener> listener,
     Optional<Executor> executor,
     Optional<Supplier<Map<String, String>>> headers,
-    ContextLoader loader) {
+    ContextLoader loader,
+    Consumer<String> warnings) {
   private static final Duration TIMEOUT_MAX = Duration.ofSeconds(60);
 
   static Duration checkTimeout(Duration timeout) {

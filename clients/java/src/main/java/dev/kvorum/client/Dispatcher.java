@@ -37,8 +37,12 @@ final class Dispatcher {
   }
 
   <T> CompletableFuture<T> submit(Operation operation, Function<Reply, T> result) {
-    var call =
-        new AsyncCall<>(calls, operation, calls.begin(operation), routeOf(operation), result);
+    Begun begun = calls.begin(operation);
+    Optional<Problem> problem = operation.sizeProblem();
+    if (problem.isPresent()) {
+      return CompletableFuture.failedFuture(calls.invalid(begun, problem.get()));
+    }
+    var call = new AsyncCall<>(calls, operation, begun, routeOf(operation), result);
     batcher().submit(call);
     return call.future;
   }

@@ -31,6 +31,7 @@ public final class Keyspace {
   private final UpdateLoop updates;
   private final Dispatcher dispatcher;
   private final AsyncKeyspace async;
+  private final Pages streamPages;
   private final KeyLocks transactionTurns = new KeyLocks();
 
   Keyspace(KeyspaceCalls calls) {
@@ -38,6 +39,7 @@ public final class Keyspace {
     dispatcher = new Dispatcher(calls);
     updates = new UpdateLoop(calls, dispatcher);
     async = new AsyncKeyspace(dispatcher);
+    streamPages = new Pages(calls, RateLimitWait.ENDLESS);
   }
 
   /** Returns the name of the keyspace. */
@@ -260,7 +262,8 @@ public final class Keyspace {
    * @param function may run several times, so it should have no other effects. In a run that
    *     doesn't count, its reads may disagree with each other. An exception of it writes nothing,
    *     and ends the call only if its reads were of one moment, or if an unknown outcome or an
-   *     interrupt has caused it.
+   *     interrupt has caused it. An {@link Error} always ends the call, except for an {@link
+   *     AssertionError} and a {@link StackOverflowError}, which count as exceptions.
    * @param options {@link Option#timeout}, after which no new run begins. It also counts for each
    *     request.
    * @return the result of the run that has counted
@@ -298,15 +301,18 @@ public final class Keyspace {
    * if that fails. It holds no connection, so it need not be closed. Unless the range is a {@link
    * Range#snapshot}, a key that is written meanwhile may appear or not.
    *
+   * <p>The user's rate limit only slows the stream down. An interrupt, closing the client or an
+   * {@link Option#timeout} ends that wait, but the client's timeout doesn't.
+   *
    * @param options those of a {@link #get(String, Option...) get}
    */
   public Stream<Entry> scan(Range range, Option... options) {
-    return RowIterator.stream(range, rest -> pages().scan(rest, options));
+    return RowIterator.stream(range, rest -> streamPages.scan(rest, options));
   }
 
   /** Does a {@link #scan} without the values. */
   public Stream<ListItem.Key> keys(Range range, Option... options) {
-    return RowIterator.stream(range, rest -> pages().keys(rest, options));
+    return RowIterator.stream(range, rest -> streamPages.keys(rest, options));
   }
 
   /**
@@ -315,7 +321,7 @@ public final class Keyspace {
    * {@link #keys}.
    */
   public Stream<ListItem> list(Range range, String delimiter, Option... options) {
-    return RowIterator.stream(range, rest -> pages().list(rest, delimiter, options));
+    return RowIterator.stream(range, rest -> streamPages.list(rest, delimiter, options));
   }
 
   /**
@@ -335,7 +341,7 @@ public final class Keyspace {
 
   /** Returns the calls that read a range one page at a time. */
   public Pages pages() {
-    return new Pages(calls);
+    return new Pages(calls, RateLimitWait.WITHIN_TIMEOUT);
   }
 
   /**
@@ -391,7 +397,7 @@ public final class Keyspace {
    * As {@link #watch(String, From, WatchListener)}, with each put, deletion and expiry of a key in
    * their order. The keyspace's history must keep values. Changes may come again, older ones too:
    * drop each whose {@link Change#version} isn't above the last one of its key. A watch that falls
-   * behind the history ends with the problem {@code history-gone}, wherever it has begun.
+   * behind the history ends with the problem {@code history-gone}, unless it is still listing keys.
    */
   public Watch watchAll(String prefix, From from, WatchListener listener) {
     return watchAll(utf8(prefix), from, listener);
@@ -425,9 +431,10 @@ public final class Keyspace {
 
   /**
    * Takes a lock, which only one can hold at a time. It is neither reentrant nor fair. While it is
-   * held by another or no node answers, this tries again at least once a second. An interrupt ends
-   * the wait. A request that is under way goes on until its outcome is known, at most for the
-   * timeout, and a lock that it has taken is released.
+   * held by another or no node answers, this tries again at least once a second, unless a node's
+   * {@code Retry-After} or the user's rate limit slows it down. An interrupt ends the wait. A
+   * request that is under way goes on until its outcome is known, at most for the timeout, and a
+   * lock that it has taken is released.
    *
    * @param name the key of the lock
    * @param ttl how long the lock outlives a program that dies, from 1 s. Below 10 s an election may

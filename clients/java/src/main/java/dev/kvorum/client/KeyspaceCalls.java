@@ -12,6 +12,7 @@ import dev.kvorum.client.call.Route;
 import dev.kvorum.client.call.Transport;
 import dev.kvorum.client.http.AnswerReader;
 import dev.kvorum.client.http.Failure;
+import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.client.http.Request;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -20,43 +21,61 @@ import java.util.Optional;
 
 /** Sends the requests of a keyspace, tells the listener, and throws the public exceptions. */
 record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings) {
+  /** The pause after a rate limit whose {@code Retry-After} a proxy has removed. */
+  private static final Duration RATE_LIMIT_PAUSE = Duration.ofSeconds(1);
+
   /**
    * A call that has begun.
    *
-   * @param operation its name for the listener and for messages
    * @param headers that the application has given it
    */
   record Begun(
-      String operation,
-      boolean isWrite,
+      CallSubject subject,
       long startNanos,
       long deadlineNanos,
-      Map<String, String> headers) {
+      Map<String, String> headers,
+      RateLimitWait rateLimitWait) {
     /** A request that begins now, with a deadline that its caller has chosen. */
     static Begun until(long deadlineNanos, Operation request, Map<String, String> headers) {
       return new Begun(
-          request.type().word, request.isWrite(), System.nanoTime(), deadlineNanos, headers);
+          CallSubject.of(request),
+          System.nanoTime(),
+          deadlineNanos,
+          headers,
+          RateLimitWait.WITHIN_TIMEOUT);
     }
 
     Begun withHeader(String name, String value) {
       Map<String, String> all = new LinkedHashMap<>(headers);
       all.put(name, value);
-      return new Begun(operation, isWrite, startNanos, deadlineNanos, all);
+      return new Begun(subject, startNanos, deadlineNanos, all, rateLimitWait);
+    }
+
+    Begun with(RateLimitWait other) {
+      return new Begun(subject, startNanos, deadlineNanos, headers, other);
+    }
+
+    long timeoutNanos() {
+      return deadlineNanos - startNanos;
     }
   }
 
   Begun begin(String operation, boolean isWrite, CallOptions options) {
-    long now = System.nanoTime();
-    return new Begun(
-        operation,
-        isWrite,
-        now,
-        now + options.timeoutNanos(settings.timeout()),
-        settings.callHeaders());
+    return begin(new CallSubject(operation, isWrite, Optional.empty()), options);
   }
 
   Begun begin(Operation operation) {
-    return begin(operation.type().word, operation.isWrite(), operation.options());
+    return begin(CallSubject.of(operation), operation.options());
+  }
+
+  private Begun begin(CallSubject subject, CallOptions options) {
+    long now = System.nanoTime();
+    return new Begun(
+        subject,
+        now,
+        now + options.timeoutNanos(settings.timeout()),
+        settings.callHeaders(),
+        RateLimitWait.WITHIN_TIMEOUT);
   }
 
   Reply run(Operation operation, Begun begun, Optional<Route> route) {
@@ -104,20 +123,37 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
       Optional<ExchangeListener> listener,
       Optional<Route> route) {
     int attempts = 0;
+    long deadlineNanos = begun.deadlineNanos();
     Attempt<T> result;
-    try (Call call = transport.begin(begun.deadlineNanos())) {
-      call.tell(listener);
-      call.follow(route);
-      try {
-        result = call.send(keyspace, request.with(begun.headers()), repetition, reader);
-      } finally {
-        attempts = call.attempts();
+    while (true) {
+      try (Call call = transport.begin(deadlineNanos)) {
+        call.tell(listener);
+        call.follow(route);
+        if (begun.rateLimitWait() != RateLimitWait.WITHIN_TIMEOUT) {
+          call.endAtRateLimit();
+        }
+        try {
+          result = call.send(keyspace, request.with(begun.headers()), repetition, reader);
+          break;
+        } finally {
+          attempts += call.attempts();
+        }
+      } catch (CallFailedException failed) {
+        if (begun.rateLimitWait() != RateLimitWait.ENDLESS || !waitForRateLimit(failed)) {
+          throw failed(begun, attempts, failed);
+        }
+        deadlineNanos = System.nanoTime() + begun.timeoutNanos();
       }
-    } catch (CallFailedException failed) {
-      throw failed(begun, attempts, failed);
     }
     report(begun, Outcome.RESULT, attempts);
     return result;
+  }
+
+  /** Returns false after any other failure, at an interrupt, and when the client closes. */
+  private boolean waitForRateLimit(CallFailedException failed) {
+    Optional<Failure> limit = failed.failure().filter(Failure::isRateLimit);
+    return limit.isPresent()
+        && transport.pause(limit.get().retryAfter().orElse(RATE_LIMIT_PAUSE).toNanos());
   }
 
   /** Tells the listener, and returns what the caller gets. */
@@ -130,9 +166,19 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
     return exception;
   }
 
+  /** Tells the listener, and returns what the caller of an operation that can't be sent gets. */
+  NotDoneException invalid(Begun begun, Problem problem) {
+    report(begun, Outcome.NOT_DONE, 0);
+    return new NotDoneException(begun.subject().withKey() + " in keyspace " + keyspace, problem);
+  }
+
+  /** Keys may be secrets, so only the message of an operation that is at fault names its key. */
   private KvorumException exception(Begun begun, CallFailedException cause) {
-    String call = begun.operation() + " in keyspace " + keyspace;
-    return begun.isWrite() && cause.isOutcomeUnknown()
+    CallSubject subject = begun.subject();
+    boolean isAtFault = cause.problem().filter(ProblemDetail::isOfBadRequest).isPresent();
+    String call =
+        (isAtFault ? subject.withKey() : subject.operation()) + " in keyspace " + keyspace;
+    return subject.isWrite() && cause.isOutcomeUnknown()
         ? new OutcomeUnknownException(call, cause)
         : new NotDoneException(call, cause);
   }
@@ -146,7 +192,9 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
       settings
           .listener()
           .get()
-          .onEnd(new CallListener.Event(keyspace, begun.operation(), outcome, attempts, time));
+          .onEnd(
+              new CallListener.Event(
+                  keyspace, begun.subject().operation(), outcome, attempts, time));
     } catch (Throwable broken) {
       // The caller must learn the outcome of its write, not the fault of its metrics.
       ClientLog.warn("The call listener has failed", broken);

@@ -182,8 +182,8 @@ public final class KvorumBuilder {
   }
 
   /**
-   * Sets who is told when a file of credentials has become unusable. The default is the {@link
-   * System.Logger} {@code dev.kvorum.client}.
+   * Sets who is told when a file of credentials has become unusable, and when a watch lists its
+   * keys again. The default is the {@link System.Logger} {@code dev.kvorum.client}.
    */
   public KvorumBuilder warnings(Consumer<String> warnings) {
     this.warnings = Objects.requireNonNull(warnings);
@@ -212,7 +212,8 @@ public final class KvorumBuilder {
                 connectionsMax,
                 TransportSettings.ATTEMPT_TIME,
                 failsWhenUnreachable)),
-        new CallSettings(timeout, listener, executor, callHeaders, ContextLoader.current()));
+        new CallSettings(
+            timeout, listener, executor, callHeaders, ContextLoader.current(), warnings));
   }
 
   private KvorumBuilder set(String variable, String value) {

@@ -2,6 +2,7 @@ package dev.kvorum.client;
 
 import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.http.Failure;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -31,11 +32,27 @@ public abstract sealed class KvorumException extends RuntimeException
     }
   }
 
+  /** For a call that the client has refused as a node would. */
+  KvorumException(String context, Problem problem) {
+    super(context + ": " + problem.detail(), new CallFailedException(problem.detail()));
+    this.problem = problem;
+    endpoint = null;
+  }
+
   private static String describe(CallFailedException cause) {
     return cause.failure().orElse(null) instanceof Failure.Answered answered
         ? (answered.endpoint() + ": " + cause.getMessage() + ". " + answered.detail().detail())
             .strip()
         : cause.getMessage();
+  }
+
+  final CallFailedException failedCall() {
+    return (CallFailedException) Objects.requireNonNull(getCause());
+  }
+
+  /** Empty if there was no attempt. */
+  final Optional<Failure> lastFailure() {
+    return failedCall().failure();
   }
 
   /** Returns the answer to the last attempt; empty if it had none. */

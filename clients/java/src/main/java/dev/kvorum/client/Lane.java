@@ -118,14 +118,18 @@ final class Lane {
   /**
    * Removes the calls of the next request. The others keep their order.
    *
+   * @param unitsMax of the {@link BatchBudget}
    * @param isDropped for calls that have ended while they waited
    */
-  List<QueuedCall> take(Predicate<QueuedCall> isDropped) {
+  List<QueuedCall> take(long unitsMax, Predicate<QueuedCall> isDropped) {
     List<QueuedCall> calls = new ArrayList<>();
     Deque<QueuedCall> passedOver = new ArrayDeque<>();
     int bytes = 0;
+    int units = 0;
     Set<ByteBuffer> written = new HashSet<>();
-    while (!gathered.isEmpty() && calls.size() + passedOver.size() < Writer.LINES_MAX) {
+    while (!gathered.isEmpty()
+        && units < unitsMax
+        && calls.size() + passedOver.size() < Writer.LINES_MAX) {
       QueuedCall call = gathered.removeFirst();
       if (isDropped.test(call)) {
         continue;
@@ -139,6 +143,7 @@ final class Lane {
       }
       calls.add(call);
       bytes += call.bytes;
+      units += BatchBudget.unitsOf(call);
       if (!call.isJoinable) {
         break;
       }
@@ -152,7 +157,7 @@ final class Lane {
   private static boolean mayJoin(QueuedCall first, QueuedCall other) {
     return other.isJoinable
         && Math.abs(other.begun.deadlineNanos() - first.begun.deadlineNanos())
-            <= Math.min(first.timeoutNanos(), other.timeoutNanos()) / TIMEOUT_PARTS / 2;
+            <= Math.min(first.begun.timeoutNanos(), other.begun.timeoutNanos()) / TIMEOUT_PARTS / 2;
   }
 
   Batch begin(List<QueuedCall> calls, long nowNanos) {

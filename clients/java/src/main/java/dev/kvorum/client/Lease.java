@@ -5,11 +5,11 @@ import dev.kvorum.client.call.Daemons;
 import dev.kvorum.client.http.Alarms;
 import dev.kvorum.client.lock.LeaseTimer;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /** Renews a {@link Lock} on a thread of its own, and finds out when it is lost. */
 final class Lease {
@@ -22,7 +22,6 @@ final class Lease {
   private final LockRequests requests;
   private final Version token;
   private final LeaseTimer timer;
-  private final Thread renewer;
   private final CompletableFuture<String> lost = new CompletableFuture<>();
 
   /** Invariant: it leaves {@code HELD} once, and then stays. */
@@ -32,6 +31,7 @@ final class Lease {
   private volatile String problem = TOO_SLOW;
 
   private volatile boolean isKeyGone;
+  private volatile @Nullable Thread renewer;
 
   private enum State {
     HELD,
@@ -43,12 +43,12 @@ final class Lease {
     this.requests = requests;
     this.token = token;
     this.timer = timer;
-    renewer = Daemons.create("kvorum-lock-renewal", requests.loader().around(this::renew));
   }
 
   void startRenewals() {
-
-    renewer.start();
+    Thread thread = Daemons.create("kvorum-lock-renewal", requests.loader().around(this::renew));
+    renewer = thread;
+    thread.start();
   }
 
   boolean isLost() {
@@ -74,14 +74,17 @@ final class Lease {
   void lose(String reason) {
     if (state.compareAndSet(State.HELD, State.LOST)) {
       // What the holder has chained to it must hold up neither a caller nor the alarms.
-      Daemons.start("kvorum-lock-lost", requests.loader().around(() -> lost.complete(reason)));
+      Daemons.startOrRun("kvorum-lock-lost", requests.loader().around(() -> lost.complete(reason)));
     }
   }
 
   /** Ends the renewals, and returns whether the lock was lost before. */
   boolean end() {
     state.compareAndSet(State.HELD, State.ENDED);
-    renewer.interrupt(); // a renewal that is under way has the only connection
+    Thread started = renewer;
+    if (started != null) {
+      started.interrupt(); // a renewal that is under way has the only connection
+    }
     return state.get() == State.LOST;
   }
 
@@ -118,7 +121,7 @@ final class Lease {
       renewOnce();
       return true;
     } catch (KvorumException failed) {
-      problem = String.valueOf(Objects.requireNonNull(failed.getCause()).getMessage());
+      problem = failed.failedCall().getMessage();
       return false;
     } catch (RuntimeException broken) { // as from a source of tokens
       problem = broken.toString();

@@ -42,7 +42,12 @@ public final class Lock implements AutoCloseable {
       lock.close();
       throw new NotDoneException("the lock", new CallFailedException(Transport.CLOSED));
     }
-    lock.lease.startRenewals();
+    try {
+      lock.lease.startRenewals();
+    } catch (OutOfMemoryError noThread) {
+      lock.close();
+      throw noThread;
+    }
     return lock;
   }
 

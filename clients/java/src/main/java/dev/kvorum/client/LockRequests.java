@@ -67,13 +67,13 @@ final class LockRequests implements AutoCloseable {
     calls.transport().setRetriesOnlyInDoubt(true);
   }
 
-  /** Returns nothing if the lock is free or no node answers. */
+  /** Returns nothing if the lock is free. It doesn't compete with the holder for a rate limit. */
   Optional<String> holder() {
-    try {
-      return send(Operation.get(key), Repetition.ALWAYS).entry(key).map(Entry::text);
-    } catch (NotDoneException unanswered) {
-      return Optional.empty(); // the next attempt to take the lock reports it
-    }
+    Operation get = Operation.get(key);
+    return calls
+        .run(get, begin(get).with(RateLimitWait.NONE), Optional.empty())
+        .entry(key)
+        .map(Entry::text);
   }
 
   /**
@@ -95,13 +95,16 @@ final class LockRequests implements AutoCloseable {
 
   /**
    * Sends on another thread, as the interrupt of a virtual thread would close the socket. The
-   * caller's flag stays set.
+   * caller's flag stays set. If no thread can be started, this one sends.
    */
   private Reply sendUninterruptibly(Operation write, Runnable onInterrupt) {
     var request = new FutureTask<>(() -> send(write, Repetition.WRITER_OR_KEY));
-    Daemons.start("kvorum-lock-request", loader.around(request));
-    boolean isInterrupted = false;
+    boolean isInterrupted = Thread.interrupted();
     try {
+      if (isInterrupted) {
+        onInterrupt.run();
+      }
+      Daemons.startOrRun("kvorum-lock-request", loader.around(request));
       while (true) {
         try {
           return request.get();
@@ -111,6 +114,9 @@ final class LockRequests implements AutoCloseable {
         }
       }
     } catch (ExecutionException failed) {
+      if (failed.getCause() instanceof Error error) {
+        throw error;
+      }
       throw failed.getCause() instanceof RuntimeException cause
           ? cause
           : new IllegalStateException(failed.getCause());
@@ -122,8 +128,11 @@ final class LockRequests implements AutoCloseable {
   }
 
   private Reply send(Operation operation, Repetition repetition) {
-    var begun = Begun.until(System.nanoTime() + timeout.toNanos(), operation, Map.of());
-    return calls.run(operation, begun, repetition, Optional.empty());
+    return calls.run(operation, begin(operation), repetition, Optional.empty());
+  }
+
+  private Begun begin(Operation operation) {
+    return Begun.until(System.nanoTime() + timeout.toNanos(), operation, Map.of());
   }
 
   @Override

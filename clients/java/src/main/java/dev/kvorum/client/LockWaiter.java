@@ -1,6 +1,5 @@
 package dev.kvorum.client;
 
-import dev.kvorum.client.call.Backoff;
 import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.call.RetryRules.Step;
 import dev.kvorum.client.call.Transport;
@@ -11,10 +10,10 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Waits until a lock is free, and takes it. Where several wait, any may be the next. */
 final class LockWaiter {
@@ -25,6 +24,7 @@ final class LockWaiter {
   private final Transport shared;
   private final LockRequests requests;
   private final LeaseTimer timer;
+  private final PollPace pace = new PollPace();
 
   /** Whether a request may have taken the lock, and no node has said since who holds it. */
   private boolean isInDoubt;
@@ -58,7 +58,7 @@ final class LockWaiter {
     }
     try {
       return waiter.await(TimeUnit.NANOSECONDS.convert(wait), onWait);
-    } catch (RuntimeException failed) {
+    } catch (Throwable failed) {
       waiter.requests.close();
       throw failed;
     } finally {
@@ -68,27 +68,54 @@ final class LockWaiter {
 
   private Lock await(long waitNanos, Consumer<KvorumException> onWait) {
     long beginNanos = System.nanoTime();
-    Backoff backoff = Backoff.endless();
     boolean isTold = false;
+    Optional<KvorumException> obstacle = Optional.empty();
     while (true) {
-      KvorumException obstacle;
-      try {
-        return Lock.begin(shared, requests, take(), timer);
-      } catch (KvorumException failed) {
-        obstacle = withDoubt(failed);
+      if (obstacle.isEmpty()) {
+        try {
+          return Lock.begin(shared, requests, take(), timer);
+        } catch (KvorumException failed) {
+          obstacle = Optional.of(withDoubt(failed));
+        }
       }
-      do {
-        if (!mayPass(obstacle) || System.nanoTime() - beginNanos >= waitNanos) {
-          throw obstacle;
-        }
-        if (!isTold) {
-          isTold = true;
-          onWait.accept(obstacle);
-        }
-        if (!backoff.pause() || isStopped()) {
-          throw stopped();
-        }
-      } while (requests.holder().isPresent());
+      long leftNanos = Math.max(0, waitNanos) - (System.nanoTime() - beginNanos);
+      if (!mayPass(obstacle.get()) || !pace.allowsPollWithin(leftNanos)) {
+        throw obstacle.get();
+      }
+      if (!isTold) {
+        isTold = true;
+        onWait.accept(obstacle.get());
+      }
+      if (!shared.pause(pace.nextPauseNanos(leftNanos))) {
+        throw stopped();
+      }
+      obstacle = poll(obstacle.get());
+    }
+  }
+
+  /** Returns the present obstacle, or nothing if it is time to try to take the lock. */
+  private Optional<KvorumException> poll(KvorumException last) {
+    try {
+      return paced(requests::holder).map(holder -> last);
+    } catch (NotDoneException failed) {
+      Optional<Failure> failure = failed.lastFailure();
+      if (failure.filter(PollPace::isThrottled).isPresent()) {
+        return Optional.of(last);
+      }
+      // Without a Retry-After, the attempt to take the lock reports what is wrong.
+      return failure.flatMap(Failure::retryAfter).map(time -> withDoubt(failed));
+    }
+  }
+
+  /** Tells the pace how a request has ended. */
+  private <T> T paced(Supplier<T> request) {
+    try {
+      T result = request.get();
+      pace.served();
+      return result;
+    } catch (KvorumException failed) {
+      failed.lastFailure().ifPresent(pace::failed);
+      throw failed;
     }
   }
 
@@ -98,7 +125,7 @@ final class LockWaiter {
       throw stopped();
     }
     timer.sending();
-    Reply reply = requests.acquire(SELF);
+    Reply reply = paced(() -> requests.acquire(SELF));
     if (reply.problem().isPresent()) {
       isInDoubt = false;
       throw held(reply.problem().get());
@@ -122,25 +149,32 @@ final class LockWaiter {
   }
 
   private KvorumException stopped() {
+    boolean isInterrupted = Thread.currentThread().isInterrupted();
     return failure(
-        new CallFailedException(isClientClosed ? Transport.CLOSED : Transport.INTERRUPTED));
+        new CallFailedException(isInterrupted ? Transport.INTERRUPTED : Transport.CLOSED));
   }
 
   private NotDoneException held(Failure.Answered answer) {
     String summary =
         "'%s' is held by %s"
-            .formatted(
-                new String(requests.key(), StandardCharsets.UTF_8),
-                requests.holder().orElse("another"));
+            .formatted(new String(requests.key(), StandardCharsets.UTF_8), nameOfHolder());
     ProblemDetail detail = answer.detail();
     var problem = new ProblemDetail(detail.status(), detail.type(), summary, "", detail.outcome());
     var held = new Failure.Answered(answer.endpoint(), problem, answer.version(), answer.body());
     return new NotDoneException(name(), new CallFailedException(held, Step.NOT_DONE));
   }
 
+  private String nameOfHolder() {
+    try {
+      return paced(requests::holder).orElse("another");
+    } catch (NotDoneException unanswered) {
+      return "another"; // the next poll meets the same obstacle
+    }
+  }
+
   /** Whether waiting may remove the obstacle. */
   private static boolean mayPass(KvorumException obstacle) {
-    Optional<Failure> last = causeOf(obstacle).failure();
+    Optional<Failure> last = obstacle.lastFailure();
     return last.isPresent()
         && last.get()
             .problem()
@@ -151,17 +185,13 @@ final class LockWaiter {
   /** The refusal of a later request says nothing about an earlier one whose answer was lost. */
   private KvorumException withDoubt(KvorumException failed) {
     isInDoubt |= failed instanceof OutcomeUnknownException;
-    return isInDoubt ? failure(causeOf(failed)) : failed;
+    return isInDoubt ? failure(failed.failedCall()) : failed;
   }
 
   private KvorumException failure(CallFailedException cause) {
     return isInDoubt
         ? new OutcomeUnknownException(name(), cause)
         : new NotDoneException(name(), cause);
-  }
-
-  private static CallFailedException causeOf(KvorumException failed) {
-    return (CallFailedException) Objects.requireNonNull(failed.getCause());
   }
 
   private String name() {

@@ -21,4 +21,8 @@ public final class NotDoneException extends KvorumException {
   NotDoneException(String call, CallFailedException cause) {
     super(call + " was not done", cause);
   }
+
+  NotDoneException(String call, Problem problem) {
+    super(call + " was not done", problem);
+  }
 }

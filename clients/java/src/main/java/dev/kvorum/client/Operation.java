@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a call does to one key, whether it goes as a request or as a line of a batch.
@@ -30,6 +31,8 @@ import java.util.List;
 record Operation(
     Type type, byte[] key, byte[] value, long by, Condition condition, CallOptions options) {
   private static final byte[] NO_VALUE = new byte[0];
+  private static final int KEY_BYTES_MAX = 1024;
+  private static final int VALUE_BYTES_MAX = 1 << 20;
 
   enum Type {
     GET("get", "GET", List.of(TIMEOUT, CONSISTENCY, MAX_STALENESS, R, EXPLAIN)),
@@ -124,6 +127,23 @@ record Operation(
       }
     }
     return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Returns the problem with which a node would reject the size of the key or the value. */
+  Optional<Problem> sizeProblem() {
+    if (key.length == 0) {
+      return Optional.of(new Problem(400, "bad-key", "the key is empty"));
+    }
+    if (key.length > KEY_BYTES_MAX) {
+      return Optional.of(new Problem(414, "key-too-long", tooLarge("key", key, KEY_BYTES_MAX)));
+    }
+    return value.length > VALUE_BYTES_MAX
+        ? Optional.of(new Problem(413, "body-too-large", tooLarge("value", value, VALUE_BYTES_MAX)))
+        : Optional.empty();
+  }
+
+  private static String tooLarge(String name, byte[] bytes, int bytesMax) {
+    return "the " + name + " has " + bytes.length + " bytes, and the limit is " + bytesMax;
   }
 
   boolean isWrite() {

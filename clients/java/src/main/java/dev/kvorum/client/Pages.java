@@ -1,5 +1,6 @@
 package dev.kvorum.client;
 
+import dev.kvorum.client.KeyspaceCalls.Begun;
 import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.call.Repetition;
 import dev.kvorum.client.http.QueryBuilder;
@@ -23,8 +24,13 @@ public final class Pages {
   private static final int SNAPSHOT_ROWS_MAX = 10_000;
 
   private final KeyspaceCalls calls;
+  private final RateLimitWait rateLimitWait;
 
-  Pages(KeyspaceCalls calls) {
+  /**
+   * @param rateLimitWait of a page without the option {@code timeout}
+   */
+  Pages(KeyspaceCalls calls, RateLimitWait rateLimitWait) {
+    this.rateLimitWait = rateLimitWait;
     this.calls = calls;
   }
 
@@ -82,9 +88,10 @@ public final class Pages {
       Option... options) {
     CallOptions checked = CallOptions.of(call, CallOptions.OF_READ, options);
     var request = Request.get(QueryBuilder.append(range.target(calls.keyspace()), parameters));
+    Begun begun = calls.begin(call, false, checked);
     Page<T> page =
         calls.fetch(
-            calls.begin(call, false, checked),
+            checked.has(Option.Kind.TIMEOUT) ? begun : begun.with(rateLimitWait),
             checked.addTo(request),
             Repetition.ALWAYS,
             response -> page(response, toRow));

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A call that a {@link Batcher} carries out. */
 abstract sealed class QueuedCall permits AsyncCall, BlockingCall {
-  private static final int KEY_BYTES_MAX = 1024;
   private static final int JOINED_VALUE_BYTES_MAX = 128 << 10;
 
   final KeyspaceCalls calls;
@@ -33,6 +32,7 @@ abstract sealed class QueuedCall permits AsyncCall, BlockingCall {
 
   private @Nullable Supplier<Reply> outcome;
   private boolean mayBeApplied;
+  private boolean wasServedAtOnce;
 
   QueuedCall(KeyspaceCalls calls, Operation operation, Begun begun, Optional<Route> route) {
     this.calls = calls;
@@ -43,8 +43,7 @@ abstract sealed class QueuedCall permits AsyncCall, BlockingCall {
     bytes = BatchLines.bytesMax(operation);
     isJoinable =
         begun.headers().isEmpty()
-            && operation.key().length > 0
-            && operation.key().length <= KEY_BYTES_MAX
+            && operation.sizeProblem().isEmpty()
             && operation.value().length <= JOINED_VALUE_BYTES_MAX
             && operation.condition().isSimple()
             && operation.options().fitsBulkLine();
@@ -60,6 +59,7 @@ abstract sealed class QueuedCall permits AsyncCall, BlockingCall {
   abstract boolean claimAttempt();
 
   void end(Reply reply, int attempts) {
+    wasServedAtOnce = attempts == 1;
     end(
         () -> {
           calls.report(begun, CallListener.Outcome.RESULT, attempts);
@@ -95,6 +95,11 @@ abstract sealed class QueuedCall permits AsyncCall, BlockingCall {
     return outcome != null;
   }
 
+  /** Whether the first batch that it was in has brought its result. */
+  boolean wasServedAtOnce() {
+    return wasServedAtOnce;
+  }
+
   /** Whether it may still take effect, after a later call for its key. */
   boolean isOutcomeUnknown() {
     return operation.isWrite() && mayBeApplied;
@@ -107,9 +112,5 @@ abstract sealed class QueuedCall permits AsyncCall, BlockingCall {
 
   final Reply runAlone() {
     return calls.run(operation, begun, route);
-  }
-
-  final long timeoutNanos() {
-    return begun.deadlineNanos() - begun.startNanos();
   }
 }

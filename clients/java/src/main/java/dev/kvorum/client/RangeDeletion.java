@@ -1,13 +1,11 @@
 package dev.kvorum.client;
 
-import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.call.Repetition;
 import dev.kvorum.client.http.Request;
 import dev.kvorum.client.http.Response;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
@@ -45,8 +43,7 @@ final class RangeDeletion {
       }
       // "Not done" would promise that nothing was changed.
       throw new OutcomeUnknownException(
-          "deleteAll, which has deleted " + deletedBefore + " keys so far,",
-          (CallFailedException) Objects.requireNonNull(failed.getCause()));
+          "deleteAll, which has deleted " + deletedBefore + " keys so far,", failed.failedCall());
     }
   }
 

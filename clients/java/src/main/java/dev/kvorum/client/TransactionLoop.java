@@ -101,13 +101,18 @@ final class TransactionLoop<T> {
     return commit(transaction).orElseGet(() -> new Committed<>(result));
   }
 
-  /** Another run would repeat a write beside the transaction, or swallow an interrupt. */
+  /** Another run would repeat a write beside the transaction, or swallow what came from outside. */
   private static boolean forbidsAnotherRun(Throwable thrown) {
-    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
-        .limit(CAUSES_MAX)
-        .anyMatch(
-            cause ->
-                cause instanceof OutcomeUnknownException || cause instanceof InterruptedException);
+    return Thread.currentThread().isInterrupted()
+        || Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+            .limit(CAUSES_MAX)
+            .anyMatch(cause -> cause instanceof OutcomeUnknownException || isFromOutside(cause));
+  }
+
+  /** Reads of different moments may fail an assertion, or lead a recursion into a cycle. */
+  private static boolean isFromOutside(Throwable cause) {
+    boolean mayBeOfReads = cause instanceof AssertionError || cause instanceof StackOverflowError;
+    return cause instanceof InterruptedException || (cause instanceof Error && !mayBeOfReads);
   }
 
   private Optional<Run<T>> commit(Transaction transaction) {

@@ -33,12 +33,20 @@ public final class Watch implements AutoCloseable {
     if (!calls.transport().onClose(watch.closeAction)) {
       throw WatchStream.notDone(calls, new CallFailedException(Transport.CLOSED));
     }
-    Daemons.start("kvorum-watch", calls.settings().callerLoader().around(watch::run));
+    try {
+      Daemons.start("kvorum-watch", calls.settings().callerLoader().around(watch::run));
+    } catch (OutOfMemoryError noThread) {
+      calls.transport().forget(watch.closeAction);
+      throw noThread;
+    }
     String reason;
     try {
       begun.get(calls.settings().timeout().toMillis() + GRACE_MILLIS, TimeUnit.MILLISECONDS);
       return watch;
     } catch (ExecutionException failed) {
+      if (failed.getCause() instanceof Error error) {
+        throw error;
+      }
       if (failed.getCause() instanceof RuntimeException cause) {
         throw cause;
       }

@@ -24,8 +24,8 @@ public interface WatchListener {
   default void onListed() {}
 
   /**
-   * With {@link From#START}: changes were missed, so all keys come again. A key that doesn't come
-   * before the next {@link #onListed} is gone.
+   * With {@link From#START}: changes were missed or a list could not go on, so all keys come again.
+   * A key that doesn't come before the next {@link #onListed} is gone.
    */
   default void onReset() {}
 

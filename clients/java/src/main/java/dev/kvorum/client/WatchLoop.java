@@ -1,12 +1,16 @@
 package dev.kvorum.client;
 
+import dev.kvorum.client.WatchRules.Position;
 import dev.kvorum.client.call.Backoff;
 import dev.kvorum.client.call.CallFailedException;
+import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.ServerEvents;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The thread of a watch: it follows one stream after the other, and calls the listener. */
@@ -25,7 +29,11 @@ final class WatchLoop {
 
   private volatile Optional<String> cursor;
   private volatile @Nullable WatchStream stream;
-  private volatile boolean isClosed;
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  /** Where a list goes on after a break. The application never gets it. */
+  private Optional<String> listCursor = Optional.empty();
+
   private Backoff backoff = Backoff.endless();
 
   WatchLoop(
@@ -44,27 +52,48 @@ final class WatchLoop {
 
   void run() {
     try {
-      while (!isClosed) {
+      while (!isClosed()) {
         Optional<NotDoneException> failure = connect();
-        if (failure.isPresent() && !isClosed) {
+        if (failure.isPresent() && !isClosed()) {
           recover(failure.get());
         }
-        if (!isClosed && !backoff.pause()) {
-          throw WatchStream.notDone(calls, new CallFailedException("the thread is interrupted"));
-        }
+        pauseAfter(failure);
       }
     } catch (Throwable end) { // a listener in Kotlin may throw a checked exception
-      if (!begun.completeExceptionally(end) && !isClosed) {
+      if (!begun.completeExceptionally(end) && !isClosed()) {
         listener.onError(end);
       }
     }
+  }
+
+  private void pauseAfter(Optional<NotDoneException> failure) {
+    Duration retryAfter =
+        failure
+            .flatMap(KvorumException::lastFailure)
+            .flatMap(Failure::retryAfter)
+            .orElse(Duration.ZERO);
+    try {
+      long nanos = Math.max(retryAfter.toNanos(), backoff.nextPauseNanos());
+      var unused = closed.await(nanos, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw WatchStream.notDone(calls, new CallFailedException("the thread is interrupted"));
+    }
+  }
+
+  private Position position() {
+    if (from != From.START || cursor.isPresent()) {
+      return Position.CHANGES;
+    }
+    return listCursor.isPresent() ? Position.WITHIN_LIST : Position.START_OF_LIST;
   }
 
   /** Returns why a stream has ended, unless in order. Exceptions of the listener pass through. */
   private Optional<NotDoneException> connect() {
     WatchStream opened;
     try {
-      opened = new WatchStream(calls, request, cursor.orElse(from.text));
+      opened =
+          new WatchStream(calls, request, cursor.orElse(listCursor.orElse(from.text)), position());
     } catch (NotDoneException refused) {
       if (!begun.isDone()) {
         throw refused;
@@ -76,7 +105,11 @@ final class WatchLoop {
     long openedNanos = System.nanoTime();
     try (opened) {
       boolean isRepeat = from != From.NOW && !begun.complete(true);
-      if (isRepeat && cursor.isEmpty() && !isClosed) {
+      if (isRepeat && position() == Position.START_OF_LIST && !isClosed()) {
+        calls
+            .settings()
+            .warnings()
+            .accept("the watch in keyspace " + calls.keyspace() + " lists all keys again");
         listener.onReset();
       }
       return follow(opened);
@@ -88,12 +121,12 @@ final class WatchLoop {
   }
 
   private Optional<NotDoneException> follow(WatchStream events) {
-    while (!isClosed) {
+    while (!isClosed()) {
       ServerEvents.Event event;
       Optional<Change> change;
       try {
         Optional<ServerEvents.Event> next = events.next();
-        if (next.isEmpty() || isClosed) {
+        if (next.isEmpty() || isClosed()) {
           break;
         }
         event = next.get();
@@ -107,25 +140,33 @@ final class WatchLoop {
       if (event.name().equals("listed")) {
         listener.onListed();
       }
-      if (event.id().isPresent()) {
-        boolean hasMoved = !cursor.equals(event.id());
-        cursor = event.id();
-        begun.complete(true);
-        if (hasMoved && !isClosed) {
-          listener.onCursor(event.id().get());
-        }
+      boolean isListedKey = change.isPresent() && position() != Position.CHANGES;
+      if (!isListedKey) {
+        event.id().ifPresent(this::moveCursor);
+      } else if (event.id().isPresent()) {
+        listCursor = event.id();
       }
     }
     return Optional.empty();
   }
 
+  private void moveCursor(String next) {
+    boolean hasMoved = !cursor.equals(Optional.of(next));
+    cursor = Optional.of(next);
+    begun.complete(true);
+    if (hasMoved && !isClosed()) {
+      listener.onCursor(next);
+    }
+  }
+
   private void recover(NotDoneException failure) {
-    WatchRules.Step step = rules.after(failure.problem(), System.nanoTime());
+    WatchRules.Step step = rules.after(failure.problem(), position(), System.nanoTime());
     if (step == WatchRules.Step.FAIL) {
       throw failure;
     }
     if (step == WatchRules.Step.LIST_AGAIN) {
       cursor = Optional.empty();
+      listCursor = Optional.empty();
     }
     listener.onRetry(failure);
   }
@@ -134,9 +175,13 @@ final class WatchLoop {
     return cursor;
   }
 
-  /** The thread checks {@code isClosed} after it has set {@code stream}, so none stays open. */
+  private boolean isClosed() {
+    return closed.getCount() == 0;
+  }
+
+  /** The thread checks {@code closed} after it has set {@code stream}, so none stays open. */
   void close() {
-    isClosed = true;
+    closed.countDown();
     WatchStream open = stream;
     if (open != null) {
       open.close();

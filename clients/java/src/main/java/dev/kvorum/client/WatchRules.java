@@ -22,6 +22,15 @@ final class WatchRules {
     FAIL
   }
 
+  /** Where the failed stream has stopped. */
+  enum Position {
+    /** In a list, before any list cursor. */
+    START_OF_LIST,
+    /** In a list, behind a list cursor. Nodes before 0.6.0 can't read such a cursor. */
+    WITHIN_LIST,
+    CHANGES
+  }
+
   WatchRules(WatchRequest request) {
     listsAgain = request.from() == From.START && !request.isOfAllChanges();
   }
@@ -29,12 +38,16 @@ final class WatchRules {
   /**
    * @param answer empty if there was none
    */
-  Step after(Optional<Problem> answer, long nowNanos) {
+  Step after(Optional<Problem> answer, Position position, long nowNanos) {
     if (answer.isEmpty()) {
       return Step.RESUME;
     }
     String type = answer.get().type();
     int status = answer.get().status();
+    if ((position != Position.CHANGES && type.equals("history-gone"))
+        || (position == Position.WITHIN_LIST && type.equals("bad-cursor"))) {
+      return Step.LIST_AGAIN;
+    }
     if (type.equals("history-gone") || (status == WatchStream.GONE && type.equals("history-off"))) {
       return listsAgain ? Step.LIST_AGAIN : Step.FAIL;
     }

@@ -30,7 +30,7 @@ final class WatchStream implements AutoCloseable {
   private final ServerEvents events;
 
   /** Sends no {@code Accept: text/event-stream}, with which nodes hide a 503 and a 410. */
-  WatchStream(KeyspaceCalls calls, WatchRequest watch, String from) {
+  WatchStream(KeyspaceCalls calls, WatchRequest watch, String from, WatchRules.Position position) {
     this.calls = calls;
     Request request =
         Request.get("/watch/" + KeyTarget.queryValue(Operation.utf8(calls.keyspace())))
@@ -38,6 +38,9 @@ final class WatchStream implements AutoCloseable {
             .withParameter("prefix=" + KeyTarget.queryValue(watch.prefix()));
     if (watch.isOfAllChanges()) {
       request = request.withParameter("changes=all");
+    }
+    if (position != WatchRules.Position.CHANGES) {
+      request = request.with("Prefer", "resumable-list");
     }
     try {
       open = calls.transport().open(request, calls.settings().timeout(), SILENCE_MAX);

@@ -19,6 +19,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class AsyncKeyspaceTest {
@@ -56,6 +58,23 @@ class AsyncKeyspaceTest {
       assertTrue(node.requests.size() < 100, () -> node.requests.size() + " requests");
       assertInstanceOf(NotDoneException.class, failure(shop.get("a")));
       assertInstanceOf(NotDoneException.class, failure(kvorum.keyspace("new").async().get("a")));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 1, bad-key", "1025, 1, key-too-long", "1024, 1048577, body-too-large"})
+  void aCallBeyondALimitIsNotSentAndNamesItsKey(int keyBytes, int valueBytes, String type)
+      throws IOException {
+    try (var node = new ScriptedNode(ok(1, ""))) {
+      AsyncKeyspace shop = node.keyspace().async();
+      String key = "k".repeat(keyBytes);
+      var failed =
+          assertInstanceOf(NotDoneException.class, failure(shop.put(key, "v".repeat(valueBytes))));
+
+      assertTrue(failed.is(type));
+      assertTrue(failed.getMessage().matches("put of key '(k{100}...)?' .*"), failed::getMessage);
+      assertEquals(List.of(), node.requests);
+      shop.put("k".repeat(1024), "v".repeat(1 << 20)).join();
     }
   }
 

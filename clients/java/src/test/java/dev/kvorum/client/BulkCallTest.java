@@ -63,8 +63,22 @@ class BulkCallTest {
   }
 
   @Test
-  void theCallsOfABatchThatOneLineMayHaveSpoiledGoAlone() throws IOException {
-    assertEquals("abcr+1: alone alone alone alone", run(problem(400, "bad-body")));
+  void aBatchThatOneLineHasSpoiledIsHalvedUntilThatLineFailsAlone() throws IOException {
+    String two = lines(200, OK, OK);
+    String one = lines(200, OK);
+    for (String no :
+        List.of(
+            problem(400, "bad-body"),
+            problem(413, "body-too-large"),
+            problem(414, "key-too-long"))) {
+      assertEquals("abcr+1 ab+2 a+3 b+4 cr+5: done notDone done done", run(no, no, one, no, two));
+      assertEquals("abcr+1 ab+2 cr+3 c+4 r: done done notDone done", run(no, two, no, no, one));
+    }
+  }
+
+  @Test
+  void theCallsOfARequestThatIsRejectedAsABatchGoAlone() throws IOException {
+    assertEquals("abcr+1: alone alone alone alone", run(problem(403, "forbidden")));
     assertEquals("abcr+1: alone alone alone alone", run(ScriptedNode.answer(405, "No POST here.")));
     assertEquals(
         "abcr+1: notDone notDone notDone notDone", run(problem(404, "keyspace-not-found")));
@@ -87,7 +101,8 @@ class BulkCallTest {
                   Optional.empty(),
                   Optional.of(Runnable::run),
                   Optional.empty(),
-                  ContextLoader.current()));
+                  ContextLoader.current(),
+                  warning -> {}));
       List<AsyncCall<Boolean>> batch =
           Stream.of("a", "b", "c", "r")
               .map(Operation::utf8)

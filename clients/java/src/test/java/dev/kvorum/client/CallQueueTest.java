@@ -29,16 +29,21 @@ class CallQueueTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                ContextLoader.current())),
+                ContextLoader.current(),
+                warning -> {})),
         operation,
-        new Begun("", true, start, start + TIMEOUT, Map.of()),
+        begun(operation, start),
         Optional.empty(),
         Reply::isSuccess);
   }
 
   private static BlockingCall blocking(Operation operation, long shard) {
-    return new BlockingCall(
-        null, operation, new Begun("", true, 0, TIMEOUT, Map.of()), new Route(null, 0, shard));
+    return new BlockingCall(null, operation, begun(operation, 0), new Route(null, 0, shard));
+  }
+
+  private static Begun begun(Operation operation, long start) {
+    return new Begun(
+        CallSubject.of(operation), start, start + TIMEOUT, Map.of(), RateLimitWait.WITHIN_TIMEOUT);
   }
 
   /** The next batch, whose request ends at once. */
@@ -103,11 +108,45 @@ class CallQueueTest {
     assertEquals(0, queue.waitingCalls());
   }
 
+  /** Ends each call of the next batch with a result, and returns how many there were. */
+  private int serveNext(int attempts) {
+    List<QueuedCall> batch = take();
+    for (QueuedCall call : batch) {
+      call.end((Reply) null, attempts);
+      finish(call);
+    }
+    return batch.size();
+  }
+
+  private void addPuts(int count, int bytes) {
+    for (int i = 0; i < count; i++) {
+      add(put(bytes + "/" + i, bytes), 0);
+    }
+  }
+
+  @Test
+  void batchesGrowOnlyWhileNodesServeThemAtTheFirstAttempt() {
+    addPuts(1000, 1);
+    assertEquals(List.of(8, 16, 32), List.of(serveNext(1), serveNext(1), serveNext(2)));
+    assertEquals(32, serveNext(1));
+    queue.at(Duration.ofSeconds(1).toNanos());
+    assertEquals(8, serveNext(1));
+  }
+
+  @Test
+  void largeValuesFillTheFirstBatchSooner() {
+    addPuts(10, 20 << 10);
+    assertEquals(2, serveNext(1));
+  }
+
   @Test
   void aBatchHasAtMost256LinesAnd900KiB() {
-    for (int i = 0; i < 300; i++) {
-      add(put("k" + i, i < 256 ? 1 : 100 << 10), 0);
+    addPuts(1000, 0);
+    while (queue.waitingCalls() > 0) {
+      serveNext(1);
     }
+    addPuts(256, 1);
+    addPuts(44, 100 << 10);
     assertEquals(256, take().size());
     List<Operation> large = take().stream().map(call -> call.operation).toList();
     assertEquals(6, large.size());

@@ -91,6 +91,25 @@ class HeadersTest {
     }
   }
 
+  @Test
+  void aRedirectIsNamedAndNoTextShowsASecret() throws IOException {
+    try (var target = new ScriptedNode(ok(1, ""));
+        var node = new ScriptedNode(answer(307, "", "Location: " + target.url() + "/login"))) {
+      KvorumBuilder builder = node.client().token(() -> "secret").header("X-Key", "secret");
+      Kvorum client = builder.build();
+      Keyspace shop = client.keyspace("shop");
+      var failed = assertThrows(NotDoneException.class, () -> shop.get("a"));
+      var refused =
+          assertThrows(IllegalArgumentException.class, () -> builder.header("X-Key", "secret\n"));
+
+      assertTrue(failed.getMessage().contains(target.url() + "/login"), failed::getMessage);
+      assertEquals(List.of(), target.connections);
+      String printed =
+          List.of(builder, client, shop, failed, failed.getCause(), refused).toString();
+      assertFalse(printed.contains("secret"), printed);
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({"content-LENGTH, 0", "If-Match, *", "'a b', x", "'', x", "a, 'x\r\nb: y'"})
   void aHeaderThatWouldChangeTheRequestIsRefused(String name, String value) throws IOException {

@@ -1,5 +1,6 @@
 package dev.kvorum.client;
 
+import static dev.kvorum.client.Polling.await;
 import static dev.kvorum.client.ScriptedNode.SILENCE;
 import static dev.kvorum.client.ScriptedNode.lines;
 import static dev.kvorum.client.ScriptedNode.ok;
@@ -22,7 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -209,7 +209,8 @@ class JoinedCallsTest {
                     Optional.of(listener),
                     Optional.empty(),
                     Optional.empty(),
-                    ContextLoader.current())));
+                    ContextLoader.current(),
+                    warning -> {})));
     for (int i = 0; i < Leaders.CALLS_PER_REFRESH; i++) {
       shop.put("a", "x");
     }
@@ -305,13 +306,6 @@ class JoinedCallsTest {
 
   private static List<String> outcomes(List<Caller> callers) {
     return callers.stream().map(caller -> caller.outcome().join()).toList();
-  }
-
-  private static void await(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      assertFalse(Thread.interrupted(), "the test's time is over");
-      LockSupport.parkNanos(1_000_000);
-    }
   }
 
   private static String tag(boolean isLow) {

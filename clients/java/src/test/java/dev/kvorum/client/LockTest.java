@@ -58,7 +58,8 @@ class LockTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            ContextLoader.current());
+            ContextLoader.current(),
+            warning -> {});
     var requests =
         new LockRequests(new KeyspaceCalls("default", transport, settings), new byte[] {'a'}, TTL);
     var timer = new LeaseTimer(TTL, nanos::get);

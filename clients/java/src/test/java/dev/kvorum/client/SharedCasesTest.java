@@ -5,15 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kvorum.client.ScriptedNode.Received;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -68,101 +65,52 @@ class SharedCasesTest {
   }
 
   private void check(JsonNode row, String call, List<String> script) throws Throwable {
-    try (var node =
-            new ScriptedNode(
-                script.stream().map(name -> answer(name, call)).toArray(String[]::new));
-        Kvorum kvorum = node.client().build()) {
-      node.closesAfterAnswer = true;
-      String why = row.path("why") + ": " + call + " " + script;
-      List<String> items = new CopyOnWriteArrayList<>();
+    String why = row.path("why") + ": " + call + " " + script;
+    List<String> answers = script.stream().map(name -> answer(name, call)).toList();
+    try (var run = new SharedCaseRun(row, answers)) {
       long began = System.nanoTime();
-      String outcome = outcome(kvorum.keyspace("shop"), call, items);
+      String outcome = run.outcomeOf(call);
       assertTrue(outcome.startsWith(row.required("outcome").asText()), why + ": " + outcome);
       assertTrue(System.nanoTime() - began >= row.path("seconds").asInt() * 1e9, why);
-      assertEquals(script.size(), node.requests.size(), why);
-      List<String> writers = node.parameters("writer");
+      assertEquals(script.size(), run.requests.size(), why);
+      run.requests.forEach(SharedCasesTest::checkHeaders);
+      assertTrue(run.asked().matches(row.path("asked").asText(".*")), why + ": " + run.asked());
+      if (row.has("names")) {
+        assertTrue(outcome.contains("'" + row.path("names").asText() + "'"), why + ": " + outcome);
+      }
+      String firstWriter = run.requests.get(0).parameter("writer");
       Map.of(
               "items",
-              String.join(" ", items),
+              String.join(" ", run.items),
               "writer",
-              writers.stream()
-                  .map(id -> id.isEmpty() ? "-" : id.equals(writers.get(0)) ? "w" : "?")
+              run.requests.stream()
+                  .map(request -> request.parameter("writer"))
+                  .map(id -> id.isEmpty() ? "-" : id.equals(firstWriter) ? "w" : "?")
                   .collect(Collectors.joining()),
               "cursors",
-              node.parameters("(?:cursor|from)").stream()
+              run.requests.stream()
+                  .map(request -> request.parameter("(?:cursor|from)"))
                   .map(cursor -> cursor.isEmpty() ? "-" : cursor)
-                  .collect(Collectors.joining(" ")))
+                  .collect(Collectors.joining(" ")),
+              "lines",
+              run.requests.stream().map(SharedCasesTest::keysOf).collect(Collectors.joining(" ")))
           .forEach((member, seen) -> assertEquals(row.path(member).asText(seen), seen, why));
     }
   }
 
-  private static String outcome(Keyspace shop, String call, List<String> items) throws Throwable {
-    try {
-      switch (call) {
-        case "get" -> {
-          return shop.get("a")
-              .map(entry -> entry.text().equals("5") ? "ok" : "wrong")
-              .orElse("missing");
-        }
-        case "delete" -> {
-          return shop.delete("a") ? "ok" : "missing";
-        }
-        case "put" -> {
-          return shop.putIf("a", "5", Condition.absent()).isWritten()
-              ? "ok"
-              : "not done: precondition-failed";
-        }
-        case "keyed" -> shop.put("a", "5", Option.idempotencyKey("k"));
-        case "add" -> assertEquals(5, shop.add("a", 1));
-        case "atomic" -> shop.atomic().put("a", "5").commit();
-        case "scan" -> shop.scan(Range.prefix("")).forEach(entry -> items.add(entry.key()));
-        default -> watch(shop, call, items);
-      }
-      return "ok";
-    } catch (NotDoneException e) {
-      return "not done: " + e.problem().map(Problem::type).orElse("");
-    } catch (OutcomeUnknownException e) {
-      return "unknown";
+  private static void checkHeaders(Received request) {
+    assertEquals("open", request.header("x-gateway-key"), request::head);
+    assertTrue(request.header("User-Agent").startsWith("kvorum"), request::head);
+    if (request.parameter("from").equals("start")) {
+      assertEquals("resumable-list", request.header("Prefer"), request::head);
     }
   }
 
-  private static void watch(Keyspace shop, String call, List<String> items) throws Throwable {
-    var end = new CompletableFuture<Throwable>();
-    var listener =
-        new WatchListener() {
-          @Override
-          public void onChange(Change change) {
-            items.add(change.key());
-            if (change.key().equals("end")) {
-              throw new CancellationException();
-            }
-          }
-
-          @Override
-          public void onListed() {
-            items.add("listed");
-          }
-
-          @Override
-          public void onReset() {
-            items.add("start");
-          }
-
-          @Override
-          public void onError(Throwable cause) {
-            end.complete(cause);
-          }
-        };
-    From from = call.equals("watch") ? From.cursor("c0") : From.START;
-    if (from == From.START) {
-      listener.onReset();
-    }
-    Watch watch =
-        call.equals("changes") ? shop.watchAll("", from, listener) : shop.watch("", from, listener);
-    try (watch) {
-      if (!(end.get(1, TimeUnit.MINUTES) instanceof CancellationException)) {
-        throw end.get();
-      }
-    }
+  private static String keysOf(Received request) {
+    return request
+        .body()
+        .lines()
+        .map(line -> line.replaceAll(".*\"key\":\"([^\"]*)\".*", "$1"))
+        .collect(Collectors.joining(","));
   }
 }

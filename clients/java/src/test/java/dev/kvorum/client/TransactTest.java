@@ -224,6 +224,35 @@ class TransactTest {
     assertEquals(1, runsAfterInconsistentReads(new InterruptedException()));
   }
 
+  @Test
+  void anErrorFromOutsideTheFunctionEndsTheCall() throws IOException {
+    for (Error error : List.of(new OutOfMemoryError(), new InternalError(), new LinkageError())) {
+      assertEquals(1, runsAfterInconsistentReads(error), error::toString);
+      assertEquals(1, runsAfterInconsistentReads(new CompletionException(error)), error::toString);
+    }
+  }
+
+  @OnBothKindsOfThread
+  void anInterruptedFunctionCommitsNothingAndKeepsItsException() throws IOException {
+    var thrown = new IllegalStateException();
+    try (var node = new ScriptedNode(ok(1, "1"))) {
+      Keyspace shop = node.keyspace();
+      Function<Transaction, Long> interrupted =
+          tx -> {
+            long sum = increment(tx) + number(tx, "b");
+            Thread.currentThread().interrupt();
+            return sum;
+          };
+      assertThrows(NotDoneException.class, () -> shop.transact(interrupted));
+      assertTrue(Thread.interrupted());
+
+      Function<Transaction, Void> failing = interrupted.andThen(sum -> throwUnchecked(thrown));
+      assertSame(thrown, assertThrows(RuntimeException.class, () -> shop.transact(failing)));
+      assertTrue(Thread.interrupted());
+      assertTrue(node.requests.stream().allMatch(request -> request.line().startsWith("GET")));
+    }
+  }
+
   private int runsAfterInconsistentReads(Throwable thrown) throws IOException {
     try (var node =
         new ScriptedNode(ok(1, "1"), ok(1, "2"), CONFLICT, ok(2, "3"), ok(1, "2"), BOTH_HELD)) {

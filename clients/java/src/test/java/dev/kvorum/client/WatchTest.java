@@ -1,5 +1,6 @@
 package dev.kvorum.client;
 
+import static dev.kvorum.client.WatchRules.Position.CHANGES;
 import static dev.kvorum.client.http.ScriptedServer.problem;
 import static dev.kvorum.client.http.ScriptedServer.response;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -11,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -144,6 +146,49 @@ class WatchTest {
   }
 
   @Test
+  void aListCursorStaysInTheClientAndOnlyANewListIsAWarning() throws Exception {
+    var listener =
+        new Calls() {
+          @Override
+          public void onCursor(String cursor) {
+            all.add("at " + cursor);
+          }
+        };
+    try (var node =
+        new ScriptedNode(
+            stream("id: l1\n" + put("a", "1")),
+            stream("id: l2\n" + put("b", "1")),
+            problem(400, "bad-cursor"),
+            stream("id: l3\n" + put("a", "2")),
+            FORBIDDEN)) {
+      Keyspace shop = node.client().warnings(listener.all::add).build().keyspace("shop");
+      Watch watch = shop.watch("", From.START, listener);
+
+      assertEquals("forbidden", listener.problem());
+      assertEquals(
+          List.of(
+              "PUT a=1",
+              "PUT b=1",
+              "the watch in keyspace shop lists all keys again",
+              "reset",
+              "PUT a=2"),
+          listener.all);
+      assertEquals(Optional.empty(), watch.cursor());
+    }
+  }
+
+  @Test
+  void aMirrorKeepsTheKeysOfAListThatGoesOn() throws Exception {
+    try (var node =
+            new ScriptedNode(
+                stream("id: l1\n" + put("a", "1")), stream(put("b", "2") + LISTED), stream(""));
+        Mirror mirror = node.keyspace().mirror("")) {
+      assertEquals(Map.of("a", "1", "b", "2"), mirror.toMap());
+      assertEquals(List.of("start", "l1"), node.parameters("from").subList(0, 2));
+    }
+  }
+
+  @Test
   void otherWatchesFailAfterMissedChanges() throws Exception {
     try (var node = new ScriptedNode(stream(GONE))) {
       node.keyspace().watch("", From.cursor("old"), calls);
@@ -206,11 +251,11 @@ class WatchTest {
     var rules = new WatchRules(new WatchRequest(new byte[0], From.NOW, false));
     var rejected = Optional.of(new Problem(401, "unauthenticated", ""));
     long minute = Duration.ofMinutes(1).toNanos();
-    assertEquals(WatchRules.Step.RESUME, rules.after(rejected, 0));
+    assertEquals(WatchRules.Step.RESUME, rules.after(rejected, CHANGES, 0));
     rules.connected();
-    assertEquals(WatchRules.Step.RESUME, rules.after(rejected, 5 * minute));
-    assertEquals(WatchRules.Step.RESUME, rules.after(rejected, 7 * minute - 1));
-    assertEquals(WatchRules.Step.FAIL, rules.after(rejected, 7 * minute));
+    assertEquals(WatchRules.Step.RESUME, rules.after(rejected, CHANGES, 5 * minute));
+    assertEquals(WatchRules.Step.RESUME, rules.after(rejected, CHANGES, 7 * minute - 1));
+    assertEquals(WatchRules.Step.FAIL, rules.after(rejected, CHANGES, 7 * minute));
   }
 
   /** As a listener in Kotlin may. */

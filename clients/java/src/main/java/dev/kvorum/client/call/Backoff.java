@@ -31,13 +31,23 @@ public final class Backoff {
 
   /** Returns false if no time is left for an attempt, or the thread is interrupted. */
   public boolean pause() {
+    return pause(nextPauseNanos());
+  }
+
+  /** For a caller that does the waiting itself. */
+  public long nextPauseNanos() {
     long nanos = ThreadLocalRandom.current().nextLong(nextNanos / 2, nextNanos);
     nextNanos = Math.min(2 * nextNanos, LONGEST_NANOS);
-    return pause(nanos);
+    return nanos;
+  }
+
+  /** Whether time for an attempt is left after a pause of this length. */
+  boolean hasTimeAfter(long nanos) {
+    return deadlineNanos - System.nanoTime() - nanos >= ATTEMPT_NANOS_MIN;
   }
 
   boolean pause(long nanos) {
-    if (deadlineNanos - System.nanoTime() - nanos < ATTEMPT_NANOS_MIN) {
+    if (!hasTimeAfter(nanos)) {
       return false;
     }
     try {

@@ -79,7 +79,9 @@ public final class Call implements AutoCloseable {
     if (step == Step.AGAIN && goesOn && isWorthRepeating.test(failure) && pauseAfter(failure)) {
       return false;
     }
-    throw new CallFailedException(failure, rules.giveUp());
+    throw new CallFailedException(
+        step == Step.AGAIN ? exchanges.rateLimitForOwner().orElse(failure) : failure,
+        rules.giveUp());
   }
 
   /**
@@ -101,6 +103,14 @@ public final class Call implements AutoCloseable {
   /** From now on attempts go to the leader of the route, if there is a connection to it. */
   public void follow(Optional<Route> route) {
     exchanges.follow(route);
+  }
+
+  /**
+   * From now on the call fails with a node's rate limit, where it would otherwise wait for it. It
+   * still goes to the nodes that are free.
+   */
+  public void endAtRateLimit() {
+    exchanges.endAtRateLimit();
   }
 
   /** Returns false if the call must end: its time is over, or it is interrupted or closed. */

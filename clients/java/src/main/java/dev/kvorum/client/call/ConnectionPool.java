@@ -19,11 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lends connections. New ones go to the endpoints in turn, and to the addresses of each in turn. An
- * address that has failed lately is used only if no other takes a connection. Thread-safe.
+ * address that has failed lately, is silent, or has asked the call to wait is used only if no other
+ * takes a connection; then the one that is free first. Thread-safe.
  */
 final class ConnectionPool {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration AVOID_BROKEN = Duration.ofSeconds(10);
+
+  final Silences silences;
 
   private final List<Endpoint> endpoints;
   private final LongSupplier clock;
@@ -59,6 +62,17 @@ final class ConnectionPool {
       LongSupplier clock,
       Duration connectTimeout,
       boolean isSticky) {
+    this(endpoints, connectionsMax, clock, connectTimeout, isSticky, new Silences(clock));
+  }
+
+  private ConnectionPool(
+      List<Endpoint> endpoints,
+      int connectionsMax,
+      LongSupplier clock,
+      Duration connectTimeout,
+      boolean isSticky,
+      Silences silences) {
+    this.silences = silences;
     this.connectTimeout = connectTimeout;
     this.isSticky = isSticky;
     this.endpoints = endpoints;
@@ -66,10 +80,26 @@ final class ConnectionPool {
     idle = new IdleConnections(connectionsMax);
   }
 
-  /** The caller must end the loan by {@link #giveBack} or {@link #discard}. */
-  Connection borrow(long deadlineNanos) throws Endpoints.NoneReachable {
-    Connection kept = idle.takePreferred(clock.getAsLong());
-    return kept != null ? kept : next(Reuse.IDLE, deadlineNanos);
+  /** Another pool with one connection. Both learn from each other which addresses are silent. */
+  ConnectionPool dedicated() {
+    return new ConnectionPool(endpoints, 1, System::nanoTime, connectTimeout, isSticky, silences);
+  }
+
+  /**
+   * The caller must end the loan by {@link #giveBack} or {@link #discard}.
+   *
+   * @param holds of the call. The connection may be to an address whose hold is not over yet.
+   */
+  Connection borrow(long deadlineNanos, Holds holds) throws Endpoints.NoneReachable {
+    Connection kept = borrowIdle(connection -> nanosUntilFree(connection.address, holds) <= 0);
+    return kept != null ? kept : next(Reuse.IDLE, deadlineNanos, holds);
+  }
+
+  private long nanosUntilFree(InetSocketAddress address, Holds holds) {
+    long avoidedNanos = idle.avoidedNanos(address, clock.getAsLong());
+    // A sticky pool stays with a node that takes long to answer.
+    long silentNanos = isSticky ? 0 : silences.avoidedNanos(address);
+    return Math.max(Math.max(avoidedNanos, silentNanos), holds.nanosLeft(address));
   }
 
   /** As {@link #borrow}, of the last used one that is suitable, even if its address is avoided. */
@@ -87,18 +117,23 @@ final class ConnectionPool {
 
   /** As {@link #borrow}, of a new one. */
   Connection open(long deadlineNanos) throws Endpoints.NoneReachable {
-    return next(Reuse.NONE, deadlineNanos);
+    return next(Reuse.NONE, deadlineNanos, new Holds());
   }
 
-  private Connection next(Reuse reuse, long deadlineNanos) throws Endpoints.NoneReachable {
+  private Connection next(Reuse reuse, long deadlineNanos, Holds holds)
+      throws Endpoints.NoneReachable {
     int turn = turns.getAndAdd(isSticky ? 0 : 1) & (Integer.MAX_VALUE >> 1);
     Map<String, ConnectFailedException> failures = new LinkedHashMap<>();
-    List<Target> avoided = new ArrayList<>();
+    Map<Target, Long> avoidedNanos = new LinkedHashMap<>();
     for (int i = turn; i < turn + endpoints.size(); i++) {
       Endpoint endpoint = endpoints.get(i % endpoints.size());
       for (Target target : resolve(endpoint, turn / endpoints.size(), failures)) {
-        if (idle.avoidedNanos(target.address(), clock.getAsLong()) > 0) {
-          avoided.add(target);
+        if (holds.isTooLong(target.address())) {
+          continue;
+        }
+        long nanos = nanosUntilFree(target.address(), holds);
+        if (nanos > 0) {
+          avoidedNanos.put(target, nanos);
           continue;
         }
         Connection opened = open(target, deadlineNanos, failures);
@@ -107,18 +142,16 @@ final class ConnectionPool {
         }
       }
     }
-    return borrowAvoided(avoided, reuse, deadlineNanos, failures);
+    return borrowAvoided(avoidedNanos, reuse, deadlineNanos, failures);
   }
 
   private Connection borrowAvoided(
-      List<Target> targets,
+      Map<Target, Long> avoidedNanos,
       Reuse reuse,
       long deadlineNanos,
       Map<String, ConnectFailedException> failures)
       throws Endpoints.NoneReachable {
     long now = clock.getAsLong();
-    Map<Target, Long> avoidedNanos = new LinkedHashMap<>();
-    targets.forEach(target -> avoidedNanos.put(target, idle.avoidedNanos(target.address(), now)));
     for (var next :
         avoidedNanos.entrySet().stream().sorted(Map.Entry.comparingByValue()).toList()) {
       Connection kept = reuse == Reuse.IDLE ? idle.takeTo(next.getKey().address(), now) : null;
@@ -152,23 +185,28 @@ final class ConnectionPool {
     // An address that is silent must leave time for the next one.
     long shareNanos =
         Math.max(connectTimeout.toNanos() / target.addresses(), CONNECT_TIMEOUT.toNanos());
-    long nanos =
-        Math.min(
-            Math.min(connectTimeout.toNanos(), shareNanos),
-            (deadlineNanos - System.nanoTime()) / 2);
+    long usualNanos = Math.min(connectTimeout.toNanos(), shareNanos);
+    long nanos = Math.min(usualNanos, (deadlineNanos - System.nanoTime()) / 2);
+    silences.beginWait(target.address());
     try {
       var http = HttpConnection.open(target.endpoint(), target.address(), Duration.ofNanos(nanos));
       idle.opened();
       return new Connection(http, target.address(), clock.getAsLong());
     } catch (ConnectFailedException nothingSent) {
       failures.put(target.endpoint().toString(), nothingSent);
-      avoid(target.address(), AVOID_BROKEN);
+      boolean isCutOffByCaller =
+          Thread.currentThread().isInterrupted() || (nanos < usualNanos && nothingSent.isLate());
+      if (!isCutOffByCaller) {
+        avoid(target.address(), AVOID_BROKEN);
+      }
       if (nothingSent.isOfTls()
           && target.endpoint().credentials().tls().orElseThrow()
               instanceof ReloadingCredential<?> files) {
         files.reload();
       }
       return null;
+    } finally {
+      silences.endWait(target.address());
     }
   }
 

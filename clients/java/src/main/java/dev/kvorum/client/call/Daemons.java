@@ -10,6 +10,24 @@ public final class Daemons {
     return thread;
   }
 
+  /** Returns false if no thread can be started, as at a container's limit of processes. */
+  public static boolean tryStart(String name, Runnable task) {
+    try {
+      start(name, task);
+      return true;
+    } catch (OutOfMemoryError noThread) {
+      ClientLog.debug("The thread " + name + " can't be started: " + noThread.getMessage());
+      return false;
+    }
+  }
+
+  /** Runs the task on this thread if no other can be started. */
+  public static void startOrRun(String name, Runnable task) {
+    if (!tryStart(name, task)) {
+      task.run();
+    }
+  }
+
   public static Thread create(String name, Runnable task) {
     var thread = new Thread(task, name);
     thread.setDaemon(true);

@@ -13,10 +13,10 @@ import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 
 /** Makes the single attempts of one {@link Call}, each over a connection of the pool. */
 final class Exchanges {
@@ -24,18 +24,16 @@ final class Exchanges {
   private static final int ABORTS_MAX = 3;
   private static final long ANSWER_NANOS = Duration.ofSeconds(1).toNanos();
   private static final Duration AVOID_REFUSING = Duration.ofSeconds(1);
-  private static final long RETRY_AFTER_SECONDS_MAX = 60;
+
+  /** Nodes forget writers and idempotency keys after ten minutes. */
+  private static final long REPEAT_MILLIS_MAX = Duration.ofMinutes(5).toMillis();
 
   private final TransportSettings settings;
   private final ConnectionPool pool;
   private final Backoff backoff;
   private final long deadlineNanos;
-
-  /**
-   * {@code Retry-After} holds back only this call: behind one address there may be other nodes, and
-   * other calls are for other shards.
-   */
-  private final Map<InetSocketAddress, Hold> holds = new HashMap<>();
+  private final LongSupplier wallMillis;
+  private final Holds holds = new Holds();
 
   private int count;
   private boolean hasMetLock;
@@ -46,12 +44,16 @@ final class Exchanges {
 
   private Optional<Route> route = Optional.empty();
   private String lastNode = Routes.UNKNOWN_NODE;
+  private boolean waitsForRateLimit = true;
+  private OptionalLong firstWriteMillis = OptionalLong.empty();
 
-  private record Hold(long untilNanos, Failure failure) {}
+  /** The time that the call had left when it sent its last request. */
+  private long lastLeftNanos;
 
   Exchanges(Transport transport, Backoff backoff, long deadlineNanos) {
     settings = transport.settings;
     pool = transport.pool;
+    wallMillis = transport.wallMillis;
     foreignAnswersLeft = transport.foreignAnswersMax;
     this.backoff = backoff;
     this.deadlineNanos = deadlineNanos;
@@ -69,9 +71,32 @@ final class Exchanges {
     route = next;
   }
 
+  void endAtRateLimit() {
+    waitsForRateLimit = false;
+  }
+
+  /**
+   * Returns the rate limit that the owner of the call wants to wait for, if the call has met one.
+   */
+  Optional<Failure> rateLimitForOwner() {
+    return waitsForRateLimit
+        ? Optional.empty()
+        : holds.firstToEnd(hold -> hold.failure().isRateLimit());
+  }
+
   void avoidLast() {
-    last.ifPresent(address -> pool.avoid(address, AVOID_REFUSING));
+    last.ifPresent(address -> avoid(address, AVOID_REFUSING));
     last = Optional.empty();
+  }
+
+  /** A node that has only used up a caller's short time is not to blame for its refusal. */
+  private void avoid(InetSocketAddress address, Duration time) {
+    boolean wasHurried =
+        lastLeftNanos < Silences.SILENT_NANOS
+            && deadlineNanos - System.nanoTime() < lastLeftNanos / 2;
+    if (!wasHurried) {
+      pool.avoid(address, time);
+    }
   }
 
   /** How an attempt uses its connection. */
@@ -102,28 +127,58 @@ final class Exchanges {
           // A request that is sent without time for its answer would have an unknown outcome.
           throw notSent(connection, new SocketTimeoutException());
         }
-        Hold hold = holds.remove(connection.address);
-        if (hold == null || hold.untilNanos() - System.nanoTime() <= 0) {
+        if (isTooLateToRepeat(request, mode)) {
+          pool.giveBack(connection);
+          var late = new IOException("the call has begun more than five minutes ago");
+          return Attempt.failed(
+              AttemptEnd.REJECTED, new Failure.Unreachable(notSent(connection, late)));
+        }
+        Optional<Holds.Hold> hold = holds.of(connection.address);
+        if (hold.isEmpty()) {
           last = Optional.of(connection.address);
           lastNode = connection.node;
           return exchange(connection, request, mode, reader);
         }
         pool.giveBack(connection);
-        if (!backoff.pause(hold.untilNanos() - System.nanoTime())) {
-          return Attempt.failed(AttemptEnd.REJECTED, hold.failure());
+        if (!waitOut(hold.get())) {
+          return Attempt.failed(AttemptEnd.REJECTED, hold.get().failure());
         }
       }
     } catch (Endpoints.NoneReachable nothingSent) {
+      boolean isFinal = settings.failsWhenUnreachable() || !nothingSent.wasAnyTried();
       return Attempt.failed(
-          settings.failsWhenUnreachable() ? AttemptEnd.REJECTED : AttemptEnd.REFUSED,
-          new Failure.Unreachable(nothingSent));
+          isFinal ? AttemptEnd.REJECTED : AttemptEnd.REFUSED,
+          holds.firstToEnd(Holds.Hold::isTooLong).orElse(new Failure.Unreachable(nothingSent)));
     }
   }
 
+  /**
+   * After a {@code Retry-After} the pool chooses, as the leader may be the one that has sent it.
+   */
   private Connection borrow() throws Endpoints.NoneReachable {
     Connection toLeader =
-        route.isPresent() ? route.get().leaders().borrow(route.get().hash(), lastNode) : null;
-    return toLeader != null ? toLeader : pool.borrow(deadlineNanos);
+        route.isPresent() && holds.isEmpty()
+            ? route.get().leaders().borrow(route.get().hash(), lastNode)
+            : null;
+    return toLeader != null ? toLeader : pool.borrow(deadlineNanos, holds);
+  }
+
+  /**
+   * The deadline of a call is at most a minute away, but its clock stands still while the machine
+   * is suspended. After that, a node that has forgotten the writer would apply a repeat again.
+   */
+  private boolean isTooLateToRepeat(Request request, Mode mode) {
+    if (mode != Mode.REPEATABLE || request.method().equals("GET")) {
+      return false;
+    }
+    long now = wallMillis.getAsLong();
+    firstWriteMillis = OptionalLong.of(firstWriteMillis.orElse(now));
+    return now - firstWriteMillis.getAsLong() > REPEAT_MILLIS_MAX;
+  }
+
+  /** Returns false if the call must end instead. */
+  private boolean waitOut(Holds.Hold hold) {
+    return (waitsForRateLimit || !hold.failure().isRateLimit()) && backoff.pause(hold.nanosLeft());
   }
 
   private static Endpoints.NoneReachable notSent(Connection connection, IOException why) {
@@ -149,7 +204,8 @@ final class Exchanges {
       Response response;
       try {
         response =
-            connection.http.exchange(
+            awaitAnswer(
+                connection,
                 token.isEmpty() ? timed : timed.with("Authorization", "Bearer " + token));
       } finally {
         isAborted = isAbortable && !route.get().endAbortable(connection);
@@ -165,8 +221,7 @@ final class Exchanges {
       return attempt;
     } catch (IOException lost) {
       report(connection, Optional.empty(), began);
-      // The interrupt of a virtual thread closes its socket, which says nothing about the node.
-      if (!isAborted && !Thread.currentThread().isInterrupted()) {
+      if (!isAborted && isToBlame(connection.address)) {
         pool.lostAt(connection.address);
       }
       return Attempt.failed(AttemptEnd.LOST, new Failure.Lost(connection.http.endpoint(), lost));
@@ -181,6 +236,27 @@ final class Exchanges {
     }
   }
 
+  private Response awaitAnswer(Connection connection, Request request) throws IOException {
+    pool.silences.beginWait(connection.address);
+    try {
+      Response response = connection.http.exchange(request);
+      pool.silences.answered(connection.address);
+      return response;
+    } finally {
+      pool.silences.endWait(connection.address);
+    }
+  }
+
+  /**
+   * The deadline of a call ends its attempt, and so does the interrupt of a virtual thread. Then
+   * only the length of the silence says something about the node.
+   */
+  private boolean isToBlame(InetSocketAddress address) {
+    boolean isCutOffByCaller =
+        Thread.currentThread().isInterrupted() || deadlineNanos - System.nanoTime() <= 0;
+    return !isCutOffByCaller || pool.silences.avoidedNanos(address) > 0;
+  }
+
   private void report(Connection connection, Optional<Response> response, long beganNanos) {
     if (listener.isPresent()) {
       listener.get().ended(connection.http.endpoint(), response, System.nanoTime() - beganNanos);
@@ -190,6 +266,7 @@ final class Exchanges {
   /** Tells the node to give up shortly before the client would, so that its answer arrives. */
   private Request limit(Connection connection, Request request, Mode mode) {
     long leftNanos = Math.max(0, deadlineNanos - System.nanoTime());
+    lastLeftNanos = leftNanos;
     // Each attempt begins at the end of the queue for a locked key, so short ones may all fail.
     long attemptNanos =
         hasMetLock ? leftNanos : Math.min(leftNanos, settings.attemptTime().toNanos());
@@ -220,11 +297,8 @@ final class Exchanges {
       end = end == AttemptEnd.UNTRUSTED ? AttemptEnd.LOST : AttemptEnd.REFUSED;
     }
     if (end == AttemptEnd.REFUSED || end == AttemptEnd.LOST) {
-      Optional<Duration> retryAfter = retryAfter(response);
-      if (retryAfter.isPresent()) {
-        holds.put(address, new Hold(System.nanoTime() + retryAfter.get().toNanos(), failure));
-      }
-      pool.avoid(address, retryAfter.orElse(AVOID_REFUSING));
+      failure.retryAfter().ifPresent(time -> holds.add(address, time, failure, backoff));
+      avoid(address, failure.retryAfter().orElse(AVOID_REFUSING));
     }
     return Attempt.failed(end, failure);
   }
@@ -250,12 +324,5 @@ final class Exchanges {
       ClientLog.warn("The source of tokens has failed", broken);
     }
     return lastToken.orElseThrow();
-  }
-
-  private static Optional<Duration> retryAfter(Response response) {
-    return response
-        .header("Retry-After")
-        .filter(seconds -> seconds.matches("[1-9][0-9]{0,8}"))
-        .map(text -> Duration.ofSeconds(Math.min(Long.parseLong(text), RETRY_AFTER_SECONDS_MAX)));
   }
 }

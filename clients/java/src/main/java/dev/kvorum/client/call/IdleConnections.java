@@ -28,11 +28,6 @@ final class IdleConnections {
     this.openMax = openMax;
   }
 
-  /** Takes one to an address that is not avoided. */
-  @Nullable Connection takePreferred(long nowNanos) {
-    return takeNewest(next -> avoidedNanos(next.address, nowNanos) <= 0, nowNanos);
-  }
-
   @Nullable Connection takeTo(InetSocketAddress address, long nowNanos) {
     return takeNewest(next -> next.address.equals(address), nowNanos);
   }

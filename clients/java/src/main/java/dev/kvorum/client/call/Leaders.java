@@ -41,8 +41,10 @@ public final class Leaders {
 
   /** Counts a call. Returns nothing until a node has told the routes; one of 0.2.0 never does. */
   public Optional<Route> routeOf(byte[] key) {
-    if (calls.incrementAndGet() % CALLS_PER_REFRESH == 0 && !hasRefresher.getAndSet(true)) {
-      Daemons.start("kvorum-routes-" + keyspace, new RouteRefresher(this));
+    if (calls.incrementAndGet() % CALLS_PER_REFRESH == 0
+        && !hasRefresher.getAndSet(true)
+        && !Daemons.tryStart("kvorum-routes-" + keyspace, new RouteRefresher(this))) {
+      hasRefresher.set(false); // calls work without routes, and a later one tries again
     }
     Routes known = routes;
     if (known == null) {

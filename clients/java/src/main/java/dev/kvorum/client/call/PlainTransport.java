@@ -25,7 +25,8 @@ public final class PlainTransport implements AutoCloseable {
             new WriterPool(),
             new ConnectionPool(
                 nodes.all(), CONNECTIONS_MAX, System::nanoTime, nodes.timeout(), isSticky),
-            0);
+            0,
+            System::currentTimeMillis);
   }
 
   /** It uses the first node, until that fails. */

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,6 +19,7 @@ public final class Transport implements AutoCloseable {
 
   final TransportSettings settings;
   final ConnectionPool pool;
+  final LongSupplier wallMillis;
   private final WriterPool writers;
 
   /** How many final answers that are not a node's a call passes over, for another endpoint. */
@@ -28,23 +30,30 @@ public final class Transport implements AutoCloseable {
 
   private final Set<Runnable> closeActions = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isClosing = new AtomicBoolean();
+  private final CountDownLatch endOfPauses = new CountDownLatch(1);
   private volatile boolean isClosed;
   private volatile boolean retriesOnlyInDoubt;
 
   public Transport(TransportSettings settings) {
-    this(settings, new WriterPool(), System::nanoTime);
+    this(settings, System::nanoTime, System::currentTimeMillis);
   }
 
-  Transport(TransportSettings settings, WriterPool writers, LongSupplier poolClock) {
+  Transport(TransportSettings settings, LongSupplier poolClock, LongSupplier wallMillis) {
     this(
         settings,
-        writers,
+        new WriterPool(),
         new ConnectionPool(settings.endpoints(), settings.connectionsMax(), poolClock),
-        0);
+        0,
+        wallMillis);
   }
 
   Transport(
-      TransportSettings settings, WriterPool writers, ConnectionPool pool, int foreignAnswersMax) {
+      TransportSettings settings,
+      WriterPool writers,
+      ConnectionPool pool,
+      int foreignAnswersMax,
+      LongSupplier wallMillis) {
+    this.wallMillis = wallMillis;
     this.foreignAnswersMax = foreignAnswersMax;
     this.settings = settings;
     this.writers = writers;
@@ -67,8 +76,9 @@ public final class Transport implements AutoCloseable {
             attemptTime,
             settings.failsWhenUnreachable()),
         writers,
-        new ConnectionPool(settings.endpoints(), 1, System::nanoTime),
-        settings.endpoints().size() - 1);
+        pool.dedicated(),
+        settings.endpoints().size() - 1,
+        wallMillis);
   }
 
   /**
@@ -122,6 +132,16 @@ public final class Transport implements AutoCloseable {
     }
   }
 
+  /** Waits between two calls. Returns false as soon as the client closes, or at an interrupt. */
+  public boolean pause(long nanos) {
+    try {
+      return !endOfPauses.await(nanos, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
   public WriterPool writers() {
     return writers;
   }
@@ -160,6 +180,7 @@ public final class Transport implements AutoCloseable {
     if (isClosing.getAndSet(true)) {
       return; // the actions of the first call may still need the transport
     }
+    endOfPauses.countDown();
     try {
       for (Runnable action : List.copyOf(closeActions)) {
         if (closeActions.remove(action)) {

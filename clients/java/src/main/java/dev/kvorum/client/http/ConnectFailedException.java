@@ -23,6 +23,11 @@ public final class ConnectFailedException extends IOException {
     return getCause() instanceof SSLException;
   }
 
+  /** Whether the time for the connection has run out. */
+  public boolean isLate() {
+    return getCause() instanceof SocketTimeoutException;
+  }
+
   public String reason() {
     return reason((IOException) Objects.requireNonNull(getCause()));
   }

@@ -30,6 +30,11 @@ public record Endpoints(List<Endpoint> all, Duration timeout) {
       return failures.stream().filter(ConnectFailedException::isOfTls).findFirst();
     }
 
+    /** Returns false if all endpoints were left out, as they have asked the call to wait. */
+    public boolean wasAnyTried() {
+      return !failures.isEmpty();
+    }
+
     public String summary() {
       return "no node can be reached (" + getMessage() + ")";
     }

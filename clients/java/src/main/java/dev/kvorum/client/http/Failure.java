@@ -1,6 +1,7 @@
 package dev.kvorum.client.http;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 
 /** How an attempt has ended that is not a node's success. */
@@ -15,6 +16,16 @@ public sealed interface Failure {
   /** Empty without an answer. */
   default Optional<ProblemDetail> problem() {
     return Optional.empty();
+  }
+
+  /** How long the answer has asked the client to wait; empty if it has not. */
+  default Optional<Duration> retryAfter() {
+    return Optional.empty();
+  }
+
+  /** Whether a node has answered that the user is above its rate limit. */
+  default boolean isRateLimit() {
+    return problem().isPresent() && problem().get().is("rate-limited");
   }
 
   /** No endpoint took a connection, so nothing was sent. */
@@ -61,11 +72,12 @@ public sealed interface Failure {
       ProblemDetail detail,
       Optional<String> version,
       Optional<String> ttlMillis,
+      Optional<Duration> retryAfter,
       byte[] body)
       implements Failure {
     public Answered(
         Endpoint endpoint, ProblemDetail detail, Optional<String> version, byte[] body) {
-      this(endpoint, detail, version, Optional.empty(), body);
+      this(endpoint, detail, version, Optional.empty(), Optional.empty(), body);
     }
 
     @Override

@@ -47,6 +47,11 @@ public record ProblemDetail(
     return type.matches("unauthenticated|forbidden|tls-required|path-not-found");
   }
 
+  /** Whether a node has found the request malformed or too large. */
+  public boolean isOfBadRequest() {
+    return isFromNode() && (status == 400 || status == 413 || status == 414);
+  }
+
   public boolean isOutcomeUnknown() {
     return outcome == WriteOutcome.UNKNOWN;
   }

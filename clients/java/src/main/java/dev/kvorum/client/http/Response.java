@@ -3,10 +3,13 @@ package dev.kvorum.client.http;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.Optional;
 
 /** A response whose body is still to be read, by the thread that sent the request. */
 public final class Response {
+  /** The cause of a longer wait may be gone earlier, as when an operator lifts a limit. */
+  private static final long RETRY_AFTER_SECONDS_MAX = 60;
 
   private final HttpConnection connection;
   private final Endpoint endpoint;
@@ -37,7 +40,14 @@ public final class Response {
         problem,
         version(),
         header("Kvorum-Ttl-Ms").filter(text -> text.matches("[0-9]{1,18}")),
+        retryAfter(),
         start(AnswerJudge.PROBLEM_BYTES_MAX));
+  }
+
+  private Optional<Duration> retryAfter() {
+    return header("Retry-After")
+        .filter(seconds -> seconds.matches("[1-9][0-9]{0,8}"))
+        .map(text -> Duration.ofSeconds(Math.min(Long.parseLong(text), RETRY_AFTER_SECONDS_MAX)));
   }
 
   /** The version of the key, from the ETag. */

@@ -26,6 +26,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The life of connections, on a clock of the test. */
 @Timeout(300)
@@ -33,13 +35,14 @@ class TransportTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   private final AtomicLong nanos = new AtomicLong();
+  private final AtomicLong wallMillis = new AtomicLong();
 
   private Transport transport(ScriptedNode... nodes) {
     List<Endpoint> endpoints = Stream.of(nodes).map(node -> Endpoint.parse(node.url())).toList();
     return new Transport(
         new TransportSettings(endpoints, Optional.empty(), 1, MINUTE, false),
-        new WriterPool(),
-        nanos::get);
+        nanos::get,
+        wallMillis::get);
   }
 
   private static void put(Transport transport, Repetition repetition) throws CallFailedException {
@@ -88,8 +91,8 @@ class TransportTest {
             new Transport(
                 new TransportSettings(
                     Endpoint.parseList(node.url()), Optional.empty(), 8, MINUTE, false),
-                new WriterPool(),
-                nanos::get)) {
+                nanos::get,
+                wallMillis::get)) {
       IntStream.range(0, 8)
           .mapToObj(
               i ->
@@ -127,6 +130,24 @@ class TransportTest {
       assertTrue(Thread.interrupted());
       assertFalse(failed.isOutcomeUnknown());
       assertEquals(1, node.requests.size());
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"WRITER", "KEY", "ALWAYS"})
+  void aWriteInDoubtIsNotRepeatedAfterFiveMinutesOfTheWallClock(Repetition repetition)
+      throws Exception {
+    try (var node =
+            new ScriptedNode(
+                request -> {
+                  wallMillis.addAndGet(2 * MINUTE.toMillis());
+                  return ScriptedNode.BREAK;
+                });
+        var transport = transport(node)) {
+      var failed = assertThrows(CallFailedException.class, () -> put(transport, repetition));
+
+      assertTrue(failed.isOutcomeUnknown());
+      assertEquals(3, node.requests.size());
     }
   }
 

@@ -1,10 +1,12 @@
 package dev.kvorum.kvnode.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.client.http.ScriptedServer;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -66,6 +68,26 @@ class WatchTest {
             + "{\"type\":\"put\",\"key\":\"a\",\"value\":\"1\",\"etag\":\"\\\"7\\\"\"}\n{\"type\":\"listed\"}\n",
         start.out());
     assertTrue(start.err().contains("all keys follow again"), start::err);
+  }
+
+  @Test
+  void aListGoesOnAfterABreakAndSaysWhenItBeginsAgain() throws IOException {
+    String put = "{\"type\":\"put\",\"key\":\"a\",\"value\":\"1\",\"etag\":\"\\\"7\\\"\"}";
+    Typed typed =
+        run(
+            3,
+            new String[] {"watch", "--from", "start", "--changes", "all", "--json"},
+            STREAM + change("list-cursor-1", put),
+            STREAM + change("list-cursor-2", put),
+            ScriptedServer.problem(400, "bad-cursor"),
+            STREAM + change("list-cursor-3", put),
+            ScriptedServer.problem(403, "forbidden"));
+    String start = "{\"type\":\"start\"}";
+    assertEquals(List.of(start, put, put, start, put), typed.out().lines().toList());
+    assertEquals(
+        "kv: the watch in keyspace default lists all keys again",
+        typed.err().lines().findFirst().orElseThrow());
+    assertFalse(typed.err().contains("list-cursor"), typed::err);
   }
 
   @Test

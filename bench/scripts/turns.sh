@@ -16,7 +16,8 @@ build_client() {
 install_python_client() {
   need python3 python3-venv
   run python3 -m venv "$dir/venv" || fail 'Python could not make a virtual environment'
-  run "$dir/venv/bin/pip" install --quiet "$here/../../clients/python" || fail 'the Python client could not be installed'
+  run "$dir/venv/bin/pip" install --quiet "$here/../../clients/python" "$(grep '^httpx==' "$here/../../clients/python/requirements-dev.txt")" ||
+    fail 'the Python client could not be installed'
 }
 
 # etcd_member N LISTEN_URL CLIENT_URL PEER_URL...: sets member_command for member N of those with these peer URLs.

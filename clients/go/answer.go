@@ -16,6 +16,8 @@ import (
 const (
 	problemPrefix = "urn:kvorum:problem:"
 	maxBodyBytes  = 512 << 20 // more than a batch of gets returns
+
+	maxRetryAfterSeconds = 24 * 60 * 60
 )
 
 var base64URL = base64.RawURLEncoding
@@ -27,12 +29,12 @@ type answer struct {
 	body     []byte
 }
 
-func (a *answer) readBody() (err error) {
+func (a *answer) readBody(source io.Reader) (err error) {
 	if 0 <= a.ContentLength && a.ContentLength <= 1<<20 {
 		a.body = make([]byte, a.ContentLength)
-		_, err = io.ReadFull(a.Body, a.body)
+		_, err = io.ReadFull(source, a.body)
 	} else {
-		a.body, err = io.ReadAll(http.MaxBytesReader(nil, a.Body, maxBodyBytes))
+		a.body, err = io.ReadAll(http.MaxBytesReader(nil, io.NopCloser(source), maxBodyBytes))
 	}
 	return err
 }
@@ -50,6 +52,10 @@ func (a *answer) problem() *Error {
 }
 
 func (a *answer) foreign() *Error {
+	if target := a.Header.Get("Location"); target != "" && a.StatusCode/100 == 3 {
+		return a.failure(a.StatusCode, "", fmt.Sprintf(
+			"this is a redirect to %.200q, which the client doesn't follow: check the address and any proxy", target))
+	}
 	return a.failure(a.StatusCode, "", fmt.Sprintf(
 		"this is not the answer of a Kvorum node: check the address and any proxy. It begins %.200q", a.body))
 }
@@ -61,7 +67,7 @@ func (a *answer) failure(status int, problemType, detail string) *Error {
 		Status:     status,
 		Type:       strings.TrimPrefix(problemType, problemPrefix),
 		Detail:     detail,
-		retryAfter: time.Duration(min(seconds, 60)) * time.Second,
+		retryAfter: time.Duration(min(seconds, maxRetryAfterSeconds)) * time.Second,
 	}
 }
 
@@ -104,10 +110,10 @@ func (a *answer) rows(atLeast int) ([]row, *Error) {
 	if a.StatusCode != http.StatusOK && a.StatusCode != http.StatusPreconditionFailed || !a.hasType("application/x-ndjson") {
 		return nil, a.foreign()
 	}
-	var rows []row
+	rows := make([]row, 0, atLeast)
 	for line := range bytes.Lines(a.body) {
 		rows = append(rows, row{})
-		if err := json.Unmarshal(line, &rows[len(rows)-1]); err != nil {
+		if err := rows[len(rows)-1].parse(line); err != nil {
 			return nil, &Error{Endpoint: a.endpoint.String(), cause: err}
 		}
 	}
@@ -115,34 +121,6 @@ func (a *answer) rows(atLeast int) ([]row, *Error) {
 		return nil, &Error{Endpoint: a.endpoint.String(), cause: io.ErrUnexpectedEOF}
 	}
 	return rows, nil
-}
-
-// A row is a line of a scan or of routes, the result of a line of a batch, or the data of an event.
-type row struct {
-	Status               int
-	Type, Detail, Reason string
-	Key, Value           string
-	Key64, Value64       encodedBytes
-	ETag, Cursor         string
-	TTLMs                int64
-	Node, Leader         string
-	HashFrom, HashTo     int64
-}
-
-func (r *row) entry() Entry {
-	return Entry{
-		Key:   r.Key + string(r.Key64),
-		Value: append([]byte(r.Value), r.Value64...),
-		ETag:  parseETag(r.ETag),
-		TTL:   time.Duration(r.TTLMs) * time.Millisecond,
-	}
-}
-
-type encodedBytes []byte
-
-func (b *encodedBytes) UnmarshalText(text []byte) (err error) {
-	*b, err = base64URL.AppendDecode(nil, text)
-	return err
 }
 
 // parseETag returns 0 for one that no node sends. Proxies turn "7" into W/"7" or "7-gzip".

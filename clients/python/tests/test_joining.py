@@ -158,6 +158,20 @@ def test_a_call_that_is_cancelled_under_way_is_not_repeated(shop, store, gate, t
     assert [len(batch["lines"]) for batch in batches(store)] == [2, 1]
 
 
+def test_small_batches_carry_as_many_calls_at_a_time_as_single_requests(shop, store, gate, threads, monkeypatch):
+    """Otherwise a burst after a quiet time would take many round trips, and time out at a distant node."""
+    answered = threading.Event()
+    gate.on_batch = lambda _, apply: answered.wait() and apply()
+    monkeypatch.setattr(joiner_of(shop)._allowance, "lines", lambda: 2)
+    adds = [threads.submit(shop.add, key) for key in KEYS[0][:40]]
+    try:
+        wait_until(lambda: len({batch["writer"] for batch in batches(store)}) >= 15)
+    finally:
+        answered.set()
+        gate.open()
+    assert [add.result() for add in adds] == [1] * 40
+
+
 def test_a_slow_shard_holds_up_no_other_shard_and_no_read(shop, gate):
     waiting = gate.gather(*((shop.add, key) for key in KEYS[0][:3]))
     assert shop.add(KEYS[1][0]) == 1
@@ -232,6 +246,31 @@ def test_a_burst_after_a_quiet_time_makes_only_a_small_debt(store):
     for request in store.requests:
         assert len(request["lines"]) <= 2 + served // 4
         served += len(request["lines"])
+
+
+def test_batches_grow_although_all_conditions_fail(store):
+    async def put_all():
+        async with kvorum.AsyncClient(store.config) as client:
+            for _ in range(5):
+                puts = [client.keyspace().put(key, "", if_exists=True) for key in KEYS[0]]
+                await asyncio.gather(*puts, return_exceptions=True)
+
+    asyncio.run(put_all())
+    assert max(len(batch["lines"]) for batch in batches(store)) > 2
+
+
+def test_gets_of_large_values_go_alone(store):
+    """A node would run out of time for a batch of them, and the client would hold all in its memory several times."""
+
+    async def work(shop):
+        await shop.batch(kvorum.Put(key, "x" * 2**20) for key in KEYS[0][:20])
+        for _ in range(2):
+            store.requests.clear()
+            entries = await asyncio.gather(*map(shop.get, KEYS[0][:20]))
+            assert [len(entry.value) for entry in entries] == [2**20] * 20
+        assert not batches(store)
+
+    run_tasks(store, store.config, work)
 
 
 def test_the_calls_for_a_frozen_shard_end_in_time_and_leave_places_for_others(store):

@@ -63,7 +63,9 @@ class Attempt:
         answer = Answer(self._endpoint.url, head, connection)
         if call.is_watch and answer.status == 200 and answer.media_type() == "text/event-stream":
             return answer
-        answer.body = await connection.read_body()
+        answer.body = await connection.read_body(call.max_answer_bytes)
+        if len(answer.body) > call.max_answer_bytes:
+            raise Failure(self._endpoint.url, "the answer is too large", answer.status)
         answer.raise_problem()
         if call.is_watch:
             raise answer.foreign()

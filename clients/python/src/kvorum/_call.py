@@ -19,6 +19,8 @@ class Call:
     """Its values are escaped."""
     headers: dict[str, str] = field(default_factory=dict)
     body: bytes = b""
+    max_answer_bytes: int = 512 << 20
+    """By default it is more than a batch of gets returns."""
     is_write: bool = False
     is_idempotent: bool = False
     """Whether the write may be repeated without a writer."""

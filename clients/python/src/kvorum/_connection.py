@@ -9,7 +9,6 @@ from ._failure import Failure
 from ._interrupts import raise_interrupt
 
 _MAX_HEAD_BYTES = 100 << 10
-_MAX_BODY_BYTES = 512 << 20  # more than a batch of gets returns
 
 
 class Connection:
@@ -37,12 +36,11 @@ class Connection:
         event = await self._next_event()
         return bytes(event.data) if isinstance(event, h11.Data) else b""
 
-    async def read_body(self) -> bytes:
+    async def read_body(self, max_bytes: int) -> bytes:
+        """Stops as soon as it has more than so many bytes."""
         body = bytearray()
-        while chunk := await self.read_chunk():
+        while len(body) <= max_bytes and (chunk := await self.read_chunk()):
             body += chunk
-            if len(body) > _MAX_BODY_BYTES:
-                raise Failure(self.channel.url, "the answer doesn't end")
         return bytes(body)
 
     def is_reusable(self) -> bool:

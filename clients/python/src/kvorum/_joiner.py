@@ -5,6 +5,7 @@ from functools import partial
 
 from ._allowance import Allowance
 from ._endpoint import Endpoint
+from ._failure import Failure
 from ._interrupts import raise_interrupt
 from ._lane import JoinedCall, Lane
 from ._operations import Entry, Operation, Put, to_bytes, to_call
@@ -44,6 +45,10 @@ class Joiner:
                 entry = await lane.run_alone(partial(self._send_alone, operation, deadline, lane.leader))
             else:
                 entry = await self._send_joined(operation, deadline, lane)
+        except Failure as failure:
+            if failure.is_result():
+                self._allowance.note_served()
+            raise
         finally:
             self._callers.discard(caller)
         self._allowance.note_served()
@@ -76,7 +81,8 @@ class Joiner:
         await lane.run_joined(call)
         if call.must_go_alone():
             if call.failure and not call.failure.may_be_due_to_one_line():
-                self._allowance.pause()  # a proxy may allow no batches, or the user may lack the right to some keys
+                # A proxy may allow no batches, the user may lack the right to some keys, or the values may be large.
+                self._allowance.pause()
             return await self._send_alone(operation, deadline, lane.leader)
         if failure := call.own_failure():
             raise failure

@@ -23,7 +23,7 @@ T = TypeVar("T")
 
 _PATIENCE = 0.01  # how long calls wait for the latest request; it doubles with each further batch under way
 _MAX_DOUBLINGS = 7
-_MAX_BACKLOG_BATCHES = 4  # up to so many under way, a full batch leaves without waiting
+_MAX_BACKLOG_BATCHES = 4  # up to so many under way, a full batch leaves without waiting; more if they are small
 _GATHERER_LEASE = 1
 
 
@@ -139,7 +139,9 @@ class Lane:
             return True
         patience = _PATIENCE * 2 ** min(max(under_way - 1, 0), _MAX_DOUBLINGS)
         is_overdue = time.monotonic() - self._latest.began >= patience
-        is_full = len(self._queue) >= self._allowance.lines() and under_way < _MAX_BACKLOG_BATCHES
+        lines = self._allowance.lines()
+        has_room = under_way < _MAX_BACKLOG_BATCHES or under_way * lines < self._sender.cluster.max_calls
+        is_full = len(self._queue) >= lines and has_room
         if not (self._latest.has_ended or is_overdue or is_full):
             return False
         return not under_way or self._sender.places.is_half_free()

@@ -12,6 +12,8 @@ from ._sender import Sender
 MAX_LINES = 256  # for one number of a writer
 HEADERS = {"content-type": "application/x-ndjson"}
 
+_MAX_JOINED_ANSWER_BYTES = 2 << 20  # beyond it, the gets are faster alone, and a node may run out of time for them
+
 
 class Line:
     """An operation and its outcome so far."""
@@ -53,11 +55,15 @@ async def send_lines(
 ) -> Failure | None:
     """Ends all lines. Returns the failure at which it has given up, unless that was the fault of single lines.
 
-    Without a deadline each request has the client's timeout, and waits for a rate limit as long as it takes.
+    Joined calls have a deadline. Without one, each request has the client's timeout, and waits for a rate limit as
+    long as it takes.
     """
     part = _Part("POST", keyspace, headers=HEADERS, lines=lines, deadline=deadline, leader=leader)
     part.is_write = any([line.operation.is_write for line in lines])
-    part.outwaits_rate_limits = not deadline
+    if deadline:
+        part.max_answer_bytes = _MAX_JOINED_ANSWER_BYTES
+    else:
+        part.outwaits_rate_limits = True
     try:
         await sender.send(part, part.read)
         return None

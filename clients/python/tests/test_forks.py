@@ -5,6 +5,8 @@ import copy
 import ctypes
 import os
 import pickle
+import socket
+import tempfile
 import traceback
 
 import anyio
@@ -45,6 +47,23 @@ def test_a_child_shares_no_writer_connection_or_lock(fork, serve):
     taken, forked, added, released = store.requests
     assert forked["writer"] != added["writer"]
     assert taken["peer"] == added["peer"] == released["peer"] != forked["peer"]
+
+
+@FORKS
+@pytest.mark.parametrize("open_other", [tempfile.TemporaryFile, socket.socket])
+def test_a_daemon_keeps_the_files_that_have_the_numbers_of_its_parents_sockets(fork, open_other, serve):
+    def work():
+        with open_other() as other:
+            os.dup2(other.fileno(), number)  # as if it had closed all descriptors, and opened a file
+            assert shop.add("visits") == 2
+            client.close()
+            assert os.path.sameopenfile(other.fileno(), number)
+
+    with kvorum.Client(serve(Store()).config) as client:
+        (shop := client.keyspace()).add("visits")
+        [[connection]] = client._state.local().sender.pool._idle.values()
+        number = connection.channel._socket.fileno()
+        in_child(fork, work)
 
 
 @FORKS

@@ -41,6 +41,7 @@ class Channel:
         self.patience = patience
         self._runtime = runtime
         self._process = current_process()
+        self._own_address: object = None
         try:
             self._socket = socket.socket(*address[:3])
         except OSError as error:
@@ -50,6 +51,7 @@ class Channel:
         self._socket.setblocking(False)
         self._try(self._socket.setsockopt, socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self._try(self._socket.connect, self.address[4])
+        self._own_address = self._try(self._socket.getsockname)
         await self._wait(to_write=True)
         if code := self._socket.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR):
             raise Failure(self.url, os.strerror(code))
@@ -74,7 +76,17 @@ class Channel:
             return False
 
     def close(self) -> None:
-        self._socket.close()
+        if self._process == current_process() or self._has_own_descriptor():
+            self._socket.close()
+        else:
+            self._socket.detach()
+
+    def _has_own_descriptor(self) -> bool:
+        """A daemon closes all descriptors after its fork, so the number may now belong to another file."""
+        try:
+            return bool(self._try(self._socket.getsockname) == self._own_address)
+        except Failure:
+            return False
 
     async def _wait(self, *, to_write: bool) -> None:
         end = min(time.monotonic() + self.patience.max_silence, self.patience.deadline)

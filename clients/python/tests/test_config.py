@@ -4,6 +4,7 @@ import re
 import zlib
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 
 import certifi
 import pytest
@@ -41,6 +42,20 @@ def test_printing_shows_no_secret():
     config = kvorum.Config(endpoints=["127.0.0.1:1"], token=token, headers={"X-Key": "secret"})
     client = kvorum.Client(config)
     assert "secret" not in f"{config} {client} {vars(client)} {vars(client.keyspace())}"
+
+
+def test_a_subclass_of_the_config_may_have_a_constructor_of_its_own(start_node, connect):
+    class ShopConfig(kvorum.Config):
+        def __init__(self, address):
+            self.endpoints = [address]
+
+    assert connect(ShopConfig(*start_node(answer("ok put")).config.endpoints)).put("a", "") == 7
+
+
+def test_a_stand_in_for_the_config_needs_only_the_settings_of_the_first_release(start_node, connect):
+    texts = dict.fromkeys(["token", "token_file", "ca", "ca_file", "tls_name"], "")
+    config = SimpleNamespace(endpoints=start_node(answer("ok put")).config.endpoints, timeout=60, max_calls=1, **texts)
+    assert connect(config).put("a", "") == 7
 
 
 def test_an_endpoint_may_have_a_path(start_node, connect):

@@ -6,7 +6,7 @@ node would take the child's writes for repeats, and acknowledge them without app
 
 import os
 from collections.abc import Callable
-from dataclasses import replace
+from dataclasses import fields, replace
 
 from ._cluster import Cluster
 from ._config import LOCAL_ENDPOINTS, Config, log
@@ -38,7 +38,7 @@ class ClientState:
     def __init__(self, config: Config | None, find_runtime: Callable[[], Runtime]) -> None:
         if config and config.endpoints is LOCAL_ENDPOINTS and os.environ.get("KVORUM_ENDPOINTS", "").strip():
             log.warning("this Config has the endpoints of kv local: only Config.from_env() reads KVORUM_ENDPOINTS")
-        config = config or Config.from_env()
+        config = _plain_copy(config) if config else Config.from_env()
         self.cluster = Cluster(config)
         self.is_closed = False
         self._config = replace(config, endpoints=list(config.endpoints), headers=dict(config.headers))
@@ -80,3 +80,8 @@ class ClientState:
             elif not runtime.call_soon(lambda: None):
                 local.sender.pool.close()
                 self._locals.pop((process, runtime), None)
+
+
+def _plain_copy(config: Config) -> Config:
+    """A subclass may have another constructor, and a stand-in may lack the newer settings."""
+    return Config(**{each.name: getattr(config, each.name) for each in fields(Config) if hasattr(config, each.name)})

@@ -10,6 +10,7 @@ from conftest import answer, lines, wait_until
 
 import kvorum
 from kvorum import Add, Get, NotDoneError, OutcomeUnknownError, Put
+from kvorum._endpoint import MAX_SILENCE
 
 
 def test_a_batch_repeats_only_its_open_lines(start_node, connect):
@@ -175,6 +176,27 @@ def test_a_cancelled_task_releases_the_lock_that_it_was_taking(start_node):
     with pytest.raises(asyncio.CancelledError):
         asyncio.run(main())
     assert [request["method"] for request in node.requests] == ["PUT", "DELETE"]
+
+
+@pytest.mark.parametrize("steps", range(4))
+def test_a_cancellation_is_not_lost_when_a_wait_for_a_socket_ends(steps, start_node):
+    """A busy event loop runs the timer of the wait and the cancellation one right after the other."""
+    node = start_node("silence", answer("ok get"))
+
+    async def main():
+        async with kvorum.AsyncClient(node.config) as client:
+            task = asyncio.create_task(client.keyspace().get("a"))
+            while not node.requests:
+                await asyncio.sleep(0.01)
+            await asyncio.sleep(0.01)
+            time.sleep(MAX_SILENCE)
+            for _ in range(steps):
+                await asyncio.sleep(0)
+            task.cancel()
+            with pytest.raises(asyncio.CancelledError):
+                await task
+
+    asyncio.run(main())
 
 
 def test_the_blocking_client_works_inside_an_event_loop(start_node):

@@ -64,6 +64,19 @@ class _Asyncio(_EventLoop):
                 await asyncio.gather(task, return_exceptions=True)
             raise
 
+    async def wait_for_socket(self, sock: socket.socket, seconds: float, *, to_write: bool) -> bool:
+        """Waits for a signal, as the time limits of anyio may swallow a cancellation."""
+        loop, descriptor, ready = self.loop, sock.fileno(), self.signal()
+        add, remove = (loop.add_writer, loop.remove_writer) if to_write else (loop.add_reader, loop.remove_reader)
+        try:
+            add(descriptor, ready.set)
+        except NotImplementedError:  # the default event loop of Windows
+            return await super().wait_for_socket(sock, seconds, to_write=to_write)
+        try:
+            return await ready.wait(seconds)
+        finally:
+            remove(descriptor)
+
     def call_soon(self, function: Callable[[], None]) -> bool:
         try:
             self.loop.call_soon_threadsafe(function)

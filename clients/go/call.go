@@ -42,7 +42,7 @@ type call struct {
 	waitsForKey bool
 	// inDoubt is set while an attempt may have been applied. Only a node's result ends that doubt.
 	inDoubt          bool
-	doubtSince       time.Time
+	doubtSince       instant
 	rateLimitedUntil time.Time
 }
 
@@ -193,7 +193,7 @@ func (c *call) newExchange(e *endpoint) *exchange {
 
 func (c *call) setDoubt(inDoubt bool) {
 	if inDoubt && !c.inDoubt {
-		c.doubtSince = c.latest.began
+		c.doubtSince = instantOf(c.latest.began)
 	}
 	c.inDoubt = inDoubt
 }
@@ -255,8 +255,6 @@ func (c *call) wait(ctx context.Context, pause time.Duration) error {
 	return nil
 }
 
-// isTooLateToRepeat asks both clocks. The monotonic one may stand still while the machine is suspended,
-// and the wall clock may be set back. Round(0) removes the monotonic reading.
 func (c *call) isTooLateToRepeat(at time.Time) bool {
-	return c.inDoubt && max(at.Sub(c.doubtSince), at.Round(0).Sub(c.doubtSince.Round(0))) > maxDoubt
+	return c.inDoubt && c.doubtSince.until(at) > maxDoubt
 }

@@ -3,6 +3,7 @@ package kvorum
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"reflect"
 	"testing"
@@ -40,6 +41,32 @@ func TestARateLimitMakesBatchesSmallAgain(t *testing.T) {
 	size.learn(now, 1, &Error{Status: http.StatusTooManyRequests})
 	if before != 10 || size.get() != 1 {
 		t.Errorf("the size is %d at 40 calls a second, and %d after a 429", before, size.get())
+	}
+}
+
+func TestAWriteInDoubtIsNotRepeatedOnceEitherClockSaysThatItIsTooLate(t *testing.T) {
+	client, err := New(Config{Endpoints: []string{"never-reached"}, Timeout: time.Minute})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	now, longAgo := instantOf(time.Now()), instantOf(time.Now().Add(-maxDoubt-time.Second))
+	for name, test := range map[string]struct {
+		doubtSince instant
+		want       error
+	}{
+		"no time has passed":          {now, nil},
+		"the machine was suspended":   {instant{now.monotonic, longAgo.wall}, errTooLateToRepeat},
+		"the wall clock was set back": {instant{longAgo.monotonic, now.wall}, errTooLateToRepeat},
+	} {
+		c := client.Keyspace("default").newCall(t.Context(), request{isWrite: true, isIdempotent: true})
+		c.inDoubt, c.doubtSince = true, test.doubtSince
+		if err := c.awaitRetry(t.Context(), &Error{Status: http.StatusGatewayTimeout}); !errors.Is(err, test.want) {
+			t.Errorf("%s: got the error %v, want %v", name, err, test.want)
+		}
+	}
+	if now.wall != now.wall.Round(0) {
+		t.Error("the wall time has a monotonic reading, which Sub would prefer")
 	}
 }
 

@@ -68,6 +68,15 @@ func later(a, b time.Time) time.Time {
 	return b
 }
 
+// An instant is a reading of both clocks. The monotonic one may stand still while the machine is
+// suspended, and the wall clock may be set back.
+type instant struct{ monotonic, wall time.Time }
+
+func instantOf(t time.Time) instant { return instant{monotonic: t, wall: t.Round(0)} }
+
+// until believes the clock by which more time passes.
+func (i instant) until(t time.Time) time.Duration { return max(t.Sub(i.monotonic), t.Sub(i.wall)) }
+
 type semaphore chan struct{}
 
 func (s semaphore) tryAcquire() bool {

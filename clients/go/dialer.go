@@ -21,7 +21,33 @@ type dialer struct {
 	dialTCP    func(ctx context.Context, network, address string) (net.Conn, error)
 
 	mu        sync.Mutex
-	demotedAt map[string]time.Time
+	demotions map[string]demotion
+}
+
+// A demotion puts an address behind the other addresses of its name for a while.
+type demotion struct {
+	reason demotionReason
+	at     time.Time
+}
+
+// A demotionReason with a higher value puts an address further back.
+type demotionReason int
+
+const (
+	// The client has left the address before it could tell whether the address is silent. Callers with
+	// short deadlines get away from a frozen node in this way.
+	wasLeft demotionReason = iota + 1
+	hasFailed
+)
+
+func (d demotion) isOver() bool { return time.Since(d.at) > avoidSilent }
+
+// reasonAfter tells why a wait for an address has ended without success.
+func reasonAfter(ctx context.Context, waitingSince time.Time) demotionReason {
+	if ctx.Err() != nil && time.Since(waitingSince) < silentAfter {
+		return wasLeft
+	}
+	return hasFailed
 }
 
 func newDialer() *dialer {
@@ -30,7 +56,7 @@ func newDialer() *dialer {
 			return net.DefaultResolver.LookupHost(ctx, host) // the application may replace the resolver later
 		},
 		dialTCP:   new(net.Dialer).DialContext,
-		demotedAt: map[string]time.Time{},
+		demotions: map[string]demotion{},
 	}
 }
 
@@ -47,20 +73,21 @@ func (d *dialer) dial(ctx context.Context, host, port string, config *tls.Config
 	if config == nil {
 		return newConn(first.address, first.tcp, first.tcp), nil
 	}
-	secure := tls.Client(first.tcp, config)
+	secure, began := tls.Client(first.tcp, config), time.Now()
 	if err := secure.HandshakeContext(ctx); err != nil {
-		d.demote(first.address)
+		d.demote(first.address, reasonAfter(ctx, began))
 		first.tcp.Close()
 		return nil, err
 	}
 	return newConn(first.address, first.tcp, secure), nil
 }
 
-// demote puts an address behind the other addresses of its name for a while.
-func (d *dialer) demote(address string) {
+func (d *dialer) demote(address string, reason demotionReason) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.demotedAt[address] = time.Now()
+	if former := d.demotions[address]; reason >= former.reason || former.isOver() {
+		d.demotions[address] = demotion{reason, time.Now()}
+	}
 }
 
 // inOrder keeps the resolver's order among the addresses that are not demoted.
@@ -70,8 +97,11 @@ func (d *dialer) inOrder(ips []string, port string) (addresses []string) {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	maps.DeleteFunc(d.demotedAt, func(_ string, at time.Time) bool { return time.Since(at) > avoidSilent })
-	slices.SortStableFunc(addresses, func(a, b string) int { return d.demotedAt[a].Compare(d.demotedAt[b]) })
+	maps.DeleteFunc(d.demotions, func(_ string, entry demotion) bool { return entry.isOver() })
+	slices.SortStableFunc(addresses, func(a, b string) int {
+		first, second := d.demotions[a], d.demotions[b]
+		return cmp.Or(cmp.Compare(first.reason, second.reason), first.at.Compare(second.at))
+	})
 	return addresses
 }
 
@@ -88,9 +118,10 @@ func (d *dialer) race(ctx context.Context, addresses []string) dialResult {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	try := func(address string) {
+		began := time.Now()
 		tcp, err := d.dialTCP(ctx, "tcp", address)
 		if err != nil {
-			d.demote(address)
+			d.demote(address, reasonAfter(ctx, began))
 		}
 		select {
 		case results <- dialResult{address, tcp, err}:

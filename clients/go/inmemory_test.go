@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"io"
+	"net"
 	"net/http"
 	"strings"
 	"testing"
@@ -30,4 +31,21 @@ func parseEndlessResponse(text string, r *http.Request) (*http.Response, error) 
 	silence, end := io.Pipe()
 	context.AfterFunc(r.Context(), func() { end.Close() })
 	return http.ReadResponse(bufio.NewReader(io.MultiReader(strings.NewReader(text), silence)), r)
+}
+
+// connectInMemory returns a connection that answers one request. After an empty answer it stays silent
+// until the client closes it.
+func connectInMemory(answerTo func(*http.Request) string) net.Conn {
+	client, server := net.Pipe()
+	go func() {
+		request, err := http.ReadRequest(bufio.NewReader(server))
+		if err != nil {
+			return // the client has closed the connection
+		}
+		if text := answerTo(request); text != "" {
+			io.WriteString(server, text)
+			server.Close()
+		}
+	}()
+	return client
 }

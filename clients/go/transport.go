@@ -45,19 +45,22 @@ func (t *directTransport) RoundTrip(request *http.Request) (*http.Response, erro
 		}
 		return nil, err
 	}
-	body := &responseBody{
+	began, stopClosing := time.Now(), context.AfterFunc(request.Context(), c.close)
+	response, err := c.roundTrip(request)
+	if err != nil {
+		stopClosing()
+		t.discard(c, reasonAfter(request.Context(), began))
+		return nil, err
+	}
+	response.Body = &responseBody{
 		transport:   t,
 		origin:      originOf(request.URL),
 		conn:        c,
-		stopClosing: context.AfterFunc(request.Context(), c.close),
+		stopClosing: stopClosing,
+		source:      response.Body,
+		isComplete:  response.Body == http.NoBody,
+		isLast:      response.Close,
 	}
-	response, err := c.roundTrip(request)
-	if err != nil {
-		body.Close()
-		return nil, err
-	}
-	body.source, body.isComplete, body.isLast = response.Body, response.Body == http.NoBody, response.Close
-	response.Body = body
 	return response, nil
 }
 
@@ -117,6 +120,11 @@ func (t *directTransport) giveBack(o origin, c *conn) {
 	t.idle[o] = closeUsedUntil(append(t.idle[o], c), c.usedAt.Add(-maxIdle))
 }
 
+func (t *directTransport) discard(c *conn, reason demotionReason) {
+	t.dialer.demote(c.address, reason)
+	c.close()
+}
+
 // closeIdle closes the idle connections that were last used at the given time or earlier.
 func (t *directTransport) closeIdle(o origin, usedUntil time.Time) {
 	t.mu.Lock()
@@ -169,9 +177,10 @@ func (b *responseBody) Close() error {
 	}
 	b.conn = nil
 	switch wasCancelled := !b.stopClosing(); {
-	case wasCancelled || !b.isComplete:
-		b.transport.dialer.demote(c.address)
-		c.close()
+	case wasCancelled && !b.isComplete:
+		b.transport.discard(c, wasLeft)
+	case wasCancelled || !b.isComplete: // an exchange cancels a complete answer that reports an outage
+		b.transport.discard(c, hasFailed)
 	case b.isLast:
 		c.close()
 	default:

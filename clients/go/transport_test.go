@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"kvorum.dev/kvorum"
@@ -110,4 +111,48 @@ func TestATransportMayReadTheBodyAfterTheCall(t *testing.T) {
 func TestAnErrorNamesTheTargetOfARedirect(t *testing.T) {
 	err := errOf(startNode(t, answer("307 proxy")).keyspace(t).Get(t.Context(), "a"))
 	equal(t, strings.Contains(fmt.Sprint(err), `redirect to "/login"`), true)
+}
+
+func TestACallerThatLeavesDoesNotLeadBackToAFrozenAddress(t *testing.T) {
+	for name, leave := range map[string]func(context.Context, *testing.T, *kvorum.Keyspace){
+		"a cancelled call": func(ctx context.Context, t *testing.T, shop *kvorum.Keyspace) {
+			is(t, errOf(shop.Get(ctx, "cancel")), context.Canceled)
+		},
+		"a watch": func(ctx context.Context, t *testing.T, shop *kvorum.Keyspace) {
+			for event, err := range must(shop.Watch(ctx, kvorum.WatchOptions{From: "c0"})) {
+				must(event, err)
+				break
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				ctx, cancel := context.WithCancel(t.Context())
+				defer cancel()
+				frozenDials := 0
+				shop := connect(t, kvorum.Config{Endpoints: []string{"in-memory"}})
+				shop.SetNetwork([]string{"frozen", "sound"}, func(_ context.Context, _, address string) (net.Conn, error) {
+					if strings.HasPrefix(address, "frozen") {
+						frozenDials++
+						return connectInMemory(func(*http.Request) string { return "" }), nil
+					}
+					return connectInMemory(func(r *http.Request) string {
+						switch {
+						case strings.HasSuffix(r.URL.Path, "cancel"):
+							cancel()
+							return ""
+						case r.URL.Query().Has("from"):
+							return answer("change")
+						}
+						return answer("ok get")
+					}), nil
+				})
+				must(shop.Get(t.Context(), "a"))
+				time.Sleep(time.Second) // the simulated clock stands still otherwise
+				leave(ctx, t, shop)
+				must(shop.Get(t.Context(), "a"))
+				equal(t, frozenDials, 1)
+			})
+		})
+	}
 }

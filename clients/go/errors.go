@@ -60,6 +60,7 @@ type Error struct {
 
 	cause      error
 	unsent     bool
+	limit      string // that has refused a line of a batch
 	retryAfter time.Duration
 }
 
@@ -136,7 +137,7 @@ func (e *Error) isTimeout() bool {
 	case "outcome-unknown", "no-leader", "no-quorum", "in-transaction":
 		return true
 	}
-	return false
+	return e.limit == "batch-time"
 }
 
 // isOutage reports whether the node may be dead, frozen or cut off, and is not just loaded.

@@ -2,10 +2,12 @@ package kvorum_test
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"kvorum.dev/kvorum"
@@ -57,5 +59,33 @@ func TestShortWaitsForASilentNodeAddUp(t *testing.T) {
 	}
 	if asked := len(silent.requests()); asked > 4 {
 		t.Errorf("the silent node has got %d requests", asked)
+	}
+}
+
+func TestALineThatAShortLimitHasEndedBlamesNoNode(t *testing.T) {
+	for problemType, result := range map[string]string{
+		"outcome-unknown": `{"status":504,"outcome":"unknown"}`,
+		"busy":            `{"status":503,"type":"urn:kvorum:problem:busy","limit":"batch-time"}`,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			hurried, cancel := context.WithTimeout(t.Context(), 700*time.Millisecond)
+			defer cancel()
+			asked := map[string]int{}
+			shop := connect(t, kvorum.Config{Endpoints: []string{"a", "b"}, Transport: roundTripperFunc(func(r *http.Request) (*http.Response, error) {
+				if r.Method == http.MethodPost {
+					cancel()
+					return parseResponse(answer("no lines")+result+"\n"+`{"lines":1,"failed":1}`+"\n", r)
+				}
+				asked[r.Host]++
+				return parseResponse(answer("ok get"), r)
+			})})
+			var failure *kvorum.Error
+			equal(t, errors.As(errOf(shop.Batch(hurried, kvorum.OpAdd("a", 1))), &failure), true)
+			equal(t, failure.Type, problemType)
+			for range 2 {
+				must(shop.Get(t.Context(), "a"))
+			}
+			equal(t, asked, map[string]int{"a": 1, "b": 1})
+		})
 	}
 }

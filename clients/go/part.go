@@ -45,7 +45,10 @@ func (l *line) read(a *answer, r *row) *Error {
 		return nil
 	}
 	failure := a.failure(r.Status, r.Type, r.Detail)
-	failure.Key = l.key
+	failure.Key, failure.limit = l.key, r.Limit
+	if r.Status == http.StatusGatewayTimeout && r.Type == "" { // nodes leave out this type in a batch
+		failure.Type, failure.Detail = "outcome-unknown", "the write was not confirmed in time"
+	}
 	if failure.isResult() {
 		l.hasEnded, l.result = true, Result{r.entry(), failure}
 	}

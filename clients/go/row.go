@@ -12,6 +12,7 @@ import (
 type row struct {
 	Status               int
 	Type, Detail, Reason string
+	Limit                string
 	Key, Value           string
 	Key64, Value64       encodedBytes // already decoded
 	ETag, Cursor         string

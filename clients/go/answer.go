@@ -29,12 +29,12 @@ type answer struct {
 	body     []byte
 }
 
-func (a *answer) readBody(source io.Reader) (err error) {
+func (a *answer) readBody(source io.Reader, maxBytes int64) (err error) {
 	if 0 <= a.ContentLength && a.ContentLength <= 1<<20 {
 		a.body = make([]byte, a.ContentLength)
 		_, err = io.ReadFull(source, a.body)
 	} else {
-		a.body, err = io.ReadAll(http.MaxBytesReader(nil, io.NopCloser(source), maxBodyBytes))
+		a.body, err = io.ReadAll(http.MaxBytesReader(nil, io.NopCloser(source), maxBytes))
 	}
 	return err
 }

@@ -60,6 +60,7 @@ type Error struct {
 
 	cause      error
 	unsent     bool
+	isTooLong  bool   // the answer has exceeded the request's maxAnswerBytes
 	limit      string // that has refused a line of a batch
 	retryAfter time.Duration
 }

@@ -3,6 +3,7 @@ package kvorum
 import (
 	"cmp"
 	"context"
+	"errors"
 	"io"
 	"net/http"
 	"net/http/httptrace"
@@ -72,8 +73,14 @@ func (x *exchange) sendAndRead(ctx context.Context) *Error {
 		return nil
 	}
 	defer a.Body.Close()
-	if err := a.readBody(progressReader{a.Body, x.onAnswerProgress}); err != nil {
-		return x.noAnswer(ctx, err)
+	if err := a.readBody(progressReader{a.Body, x.onAnswerProgress}, cmp.Or(x.request.maxAnswerBytes, maxBodyBytes)); err != nil {
+		if x.request.maxAnswerBytes == 0 || !errors.As(err, new(*http.MaxBytesError)) {
+			return x.noAnswer(ctx, err)
+		}
+		x.cancel(nil) // the client leaves the connection, which has not failed
+		failure := a.failure(a.StatusCode, "", "the answer is too long for joined calls")
+		failure.isTooLong = true
+		return failure
 	}
 	failure := a.problem()
 	if failure == nil {

@@ -44,3 +44,5 @@ func (k *Keyspace) SetNetwork(ips []string, dial func(ctx context.Context, netwo
 }
 
 var PartitionHash = partitionHash
+
+const PauseAfterLongAnswer = pauseAfterLongAnswer

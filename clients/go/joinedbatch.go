@@ -47,11 +47,17 @@ func newJoinedBatch(l *lane, calls []*joinedCall) *joinedBatch {
 	}
 	b.part = l.keyspace.newPart(lines, deadline)
 	b.part.leader = calls[len(calls)-1].leader
+	if !b.part.isWrite {
+		b.part.maxAnswerBytes = maxJoinedAnswerBytes
+	}
 	return b
 }
 
 func (b *joinedBatch) send(own ticket) {
 	if err := b.part.repeat(b.ctx, b.attempt); err != nil {
+		if last := lastAttempt(err); last != nil && last.isTooLong {
+			b.lane.pauseJoining()
+		}
 		b.update(func(c *joinedCall) { b.giveUp(c, err) })
 	}
 	// The callers that have just been woken run first. Their next calls then get into the next batch.

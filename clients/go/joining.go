@@ -12,6 +12,10 @@ import (
 const (
 	// Encoding a larger value as JSON costs more than a request of its own.
 	maxJoinedValueBytes = 8 << 10
+	// The client gives up a longer answer to joined reads, which then go alone. The shard's reads are not
+	// joined again for some time. Otherwise small values would wait behind hundreds of megabytes.
+	maxJoinedAnswerBytes = 4 << 20
+	pauseAfterLongAnswer = 10 * time.Second
 	// A call with less time than this doesn't wait for others.
 	minJoinedTime = 100 * time.Millisecond
 	// The lanes of a client hold at most so many calls. A call that waits has no copy of its value.

@@ -436,3 +436,33 @@ func (h *counterHistory) check(t *testing.T, count int) {
 		t.Errorf("the counter is %d after the sums %v and %d unknown outcomes", count, h.sums, h.unknown)
 	}
 }
+
+// The client can't know the size of a value before it has asked.
+func TestJoinedReadsOfLargeValuesGoAloneForAWhile(t *testing.T) {
+	h := holdShard(t, kvorum.Config{}, nil)
+	value := strings.Repeat("v", 1<<20)
+	var waits []func() error
+	for i := range 8 {
+		h.apply(fakeOp{Op: "put", Key: keyIn(0, i), Value: value}, "")
+		waits = append(waits, h.gather(t, func() error {
+			entry, err := h.shop.Get(t.Context(), keyIn(0, i))
+			equal(t, string(entry.Value) == value, true)
+			return err
+		}))
+	}
+	began := time.Now()
+	h.release()
+	for _, wait := range waits {
+		is(t, wait(), nil)
+	}
+	equal(t, len(h.requests()), 2+1+8) // the held calls, the batch, and each read alone
+	var all sync.WaitGroup
+	for i := range 100 {
+		all.Go(func() { is(t, errOf(h.shop.Get(t.Context(), keyIn(0, 100+i))), kvorum.ErrNotFound) })
+	}
+	all.Wait()
+	if time.Since(began) >= kvorum.PauseAfterLongAnswer {
+		t.Skip("the machine is so busy that the client may join reads again")
+	}
+	equal(t, h.batches(), []int{8})
+}

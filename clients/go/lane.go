@@ -30,6 +30,8 @@ type lane struct {
 	patience *time.Timer // nil unless it runs
 	// valueBytes is the mean size of the values that the last request has returned.
 	valueBytes int
+	// Each call gets a request of its own until then.
+	pausedUntil time.Time
 }
 
 // A ticket identifies a request of a lane.
@@ -70,6 +72,12 @@ func (l *lane) end(ended ticket, valueBytes int) {
 	}
 	l.valueBytes = valueBytes
 	l.dispatch()
+}
+
+func (l *lane) pauseJoining() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.pausedUntil = time.Now().Add(pauseAfterLongAnswer)
 }
 
 // await returns when the call has ended, or should be sent alone.
@@ -166,7 +174,7 @@ func (l *lane) dispatch() {
 
 // batchSize keeps the answers small if the shard has large values.
 func (l *lane) batchSize() int {
-	if l.valueBytes > maxJoinedValueBytes {
+	if l.valueBytes > maxJoinedValueBytes || time.Now().Before(l.pausedUntil) {
 		return 1
 	}
 	return l.keyspace.client.joining.batchSize.get()

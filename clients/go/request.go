@@ -19,6 +19,9 @@ type request struct {
 	isWrite      bool
 	isIdempotent bool // a write that may be repeated without a writer
 
+	// maxAnswerBytes, if set, makes a longer answer end the call. Only reads may set it.
+	maxAnswerBytes int64
+
 	// read takes each answer that isn't a node's error.
 	read func(*answer) *Error
 	// openStream, if set, takes an answer with server-sent events, and must close its body.

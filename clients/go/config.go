@@ -84,8 +84,6 @@ func (c Config) LogValue() slog.Value {
 		slog.Int("MaxCalls", c.MaxCalls),
 		slog.Bool("DisableJoining", c.DisableJoining),
 		slog.Any("Headers", slices.Sorted(maps.Keys(c.Headers))),
-		slog.Bool("HasTransport", c.hasTransport()),
+		slog.Bool("HasTransport", c.Transport != nil || c.WrapTransport != nil),
 	)
 }
-
-func (c Config) hasTransport() bool { return c.Transport != nil || c.WrapTransport != nil }

@@ -22,11 +22,14 @@ final class BatchSender implements Runnable {
   private final BatchConnection connection;
   private final ImportState state;
   private final LineListener listener;
+  private final RepeatWindow window;
 
   private final BlockingQueue<ImportBatch> batches = new ArrayBlockingQueue<>(1);
   private volatile boolean ended;
 
-  BatchSender(BatchConnection connection, ImportState state, LineListener listener) {
+  BatchSender(
+      BatchConnection connection, ImportState state, LineListener listener, RepeatWindow window) {
+    this.window = window;
     this.connection = connection;
     this.state = state;
     this.listener = listener;
@@ -109,6 +112,11 @@ final class BatchSender implements Runnable {
   /** Sends the lines once. Returns those that are still open, when they may be sent again. */
   private List<Integer> attempt(
       ImportBatch batch, OpenLines open, List<Integer> lines, ResendPolicy policy) {
+    if (!open.isAnyInDoubt()) {
+      window.begin();
+    } else if (window.isOver()) {
+      throw tooLateToRepeat(batch.number(open.firstInDoubt()));
+    }
     List<LineAnswer> answers = connection.send(batch.bodyOf(lines), lines.size());
     List<Integer> stillOpen = open.answer(lines, answers);
     finish(batch, open.first(), open.takeEnded());
@@ -152,6 +160,14 @@ final class BatchSender implements Runnable {
       state.addWritten(written);
       state.checkpoint().advance(batch, from, line);
     }
+  }
+
+  private CommandFailedException tooLateToRepeat(long line) {
+    return new CommandFailedException(
+        ExitCode.UNKNOWN,
+        "%s may be written or not: no node has confirmed it within %d minutes"
+            .formatted(listener.name(line), RepeatWindow.LENGTH.toMinutes()),
+        "");
   }
 
   private CommandFailedException givenUp(long line, LineAnswer answer) {

@@ -44,6 +44,11 @@ final class OpenLines {
     return !inDoubt.isEmpty();
   }
 
+  /** Call it only if {@link #isAnyInDoubt}. */
+  int firstInDoubt() {
+    return inDoubt.nextSetBit(0);
+  }
+
   /**
    * For a request without a writer: the first open line and <em>all</em> after it, also those that
    * were written. Otherwise:

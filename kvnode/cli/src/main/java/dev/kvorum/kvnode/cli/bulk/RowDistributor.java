@@ -33,7 +33,11 @@ final class RowDistributor {
     this.partition = new KeyPartition(connections);
     for (int i = 0; i < connections; i++) {
       BatchSender sender =
-          new BatchSender(new BatchConnection(endpoints, keyspace, i), state, listener);
+          new BatchSender(
+              new BatchConnection(endpoints, keyspace, i),
+              state,
+              listener,
+              new RepeatWindow(System::nanoTime, System::currentTimeMillis));
       builders.add(new ImportBatchBuilder(kind));
       senders.add(sender);
       threads.add(Thread.ofPlatform().daemon().name("kv-import-" + i).start(sender));

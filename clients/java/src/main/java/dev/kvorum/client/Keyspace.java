@@ -326,13 +326,14 @@ public final class Keyspace {
 
   /**
    * Counts a range. Nodes read each key for it, at different moments unless it is a {@link
-   * Range#snapshot}.
+   * Range#snapshot}. It waits for the user's rate limit as a {@link #scan} does.
    *
    * @param range without a limit
    * @param options those of a {@link #get(String, Option...) get}
    */
   public Count count(Range range, Option... options) {
-    return RowIterator.stream(range.requireNoLimit("count"), rest -> pages().count(rest, options))
+    return RowIterator.stream(
+            range.requireNoLimit("count"), rest -> streamPages.count(rest, options))
         .reduce(
             new Count(0, 0),
             (sum, part) ->
@@ -346,7 +347,7 @@ public final class Keyspace {
 
   /**
    * Deletes a range. That is not atomic: readers may see a part of it, and a key that is written
-   * meanwhile may stay.
+   * meanwhile may stay. It waits for the user's rate limit as a {@link #scan} does.
    *
    * @param range a prefix, or both bounds, none of them empty; or {@link Range#all()}
    * @param options {@link Option#timeout}, for each of its requests

@@ -1,6 +1,5 @@
 package dev.kvorum.client;
 
-import dev.kvorum.client.KeyspaceCalls.Begun;
 import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.call.Repetition;
 import dev.kvorum.client.http.QueryBuilder;
@@ -88,10 +87,9 @@ public final class Pages {
       Option... options) {
     CallOptions checked = CallOptions.of(call, CallOptions.OF_READ, options);
     var request = Request.get(QueryBuilder.append(range.target(calls.keyspace()), parameters));
-    Begun begun = calls.begin(call, false, checked);
     Page<T> page =
         calls.fetch(
-            checked.has(Option.Kind.TIMEOUT) ? begun : begun.with(rateLimitWait),
+            calls.begin(call, false, checked).with(rateLimitWait.limitedBy(checked)),
             checked.addTo(request),
             Repetition.ALWAYS,
             response -> page(response, toRow));

@@ -33,7 +33,7 @@ final class RangeDeletion {
     Request request = Request.of("DELETE", range.target(calls.keyspace()));
     try {
       return calls.fetch(
-          calls.begin("deleteAll", true, options),
+          calls.begin("deleteAll", true, options).with(RateLimitWait.ENDLESS.limitedBy(options)),
           range.isAll() ? request.withParameter("all=true") : request,
           Repetition.NEVER,
           RangeDeletion::read);

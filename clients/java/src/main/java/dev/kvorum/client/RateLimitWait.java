@@ -6,6 +6,14 @@ enum RateLimitWait {
   NONE,
   /** The wait counts against the timeout. */
   WITHIN_TIMEOUT,
-  /** The timeout begins anew after each wait. Only reads may use this. */
-  ENDLESS
+  /**
+   * The timeout begins anew after each wait. The request is then a new call, so this is only for
+   * reads, and for writes that end as soon as they are in doubt.
+   */
+  ENDLESS;
+
+  /** The option {@code timeout} is the caller's own limit, which ends any wait. */
+  RateLimitWait limitedBy(CallOptions options) {
+    return options.has(Option.Kind.TIMEOUT) ? WITHIN_TIMEOUT : this;
+  }
 }

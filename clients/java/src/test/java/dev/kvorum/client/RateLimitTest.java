@@ -26,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -91,6 +92,34 @@ class RateLimitTest {
       assertTrue(
           assertThrows(NotDoneException.class, () -> shop.pages().scan(Range.all()))
               .is("rate-limited"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyTheCallersOwnTimeoutEndsTheWaitOfACountOrADeletion(boolean deletes) throws IOException {
+    String result = lines(200, deletes ? "{'deleted':3}" : "{'count':3,'bytes':9}");
+    try (var node = new ScriptedNode(limited(3600), limited(4), result);
+        Kvorum client = node.client().timeout(Duration.ofSeconds(4)).build()) {
+      Keyspace shop = client.keyspace("shop");
+      ToLongFunction<Option[]> call =
+          options ->
+              deletes
+                  ? shop.deleteAll(Range.all(), options)
+                  : shop.count(Range.all(), options).keys();
+      Option[] own = {Option.timeout(Duration.ofSeconds(30))};
+
+      assertTrue(
+          assertThrows(NotDoneException.class, () -> call.applyAsLong(own)).is("rate-limited"));
+      assertEquals(3, call.applyAsLong(new Option[0]));
+    }
+  }
+
+  @Test
+  void aDeletionThatIsLostAfterARateLimitIsNotRepeated() throws IOException {
+    try (var node = new ScriptedNode(limited(1), "", lines(200, "{'deleted':3}"))) {
+      assertThrows(OutcomeUnknownException.class, () -> node.keyspace().deleteAll(Range.all()));
+      assertEquals(2, node.requests.size());
     }
   }
 

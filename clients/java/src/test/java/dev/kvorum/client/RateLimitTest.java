@@ -179,7 +179,7 @@ class RateLimitTest {
       assertTrue(client.keyspace("shop").lock("a", TTL, TTL).isHeld());
 
       assertTrue(arrivals.get(3) - arrivals.get(2) >= Duration.ofMillis(1500).toNanos());
-      assertTrue(arrivals.get(4) - arrivals.get(3) >= Duration.ofMillis(2000).toNanos());
+      assertTrue(arrivals.get(4) - arrivals.get(3) >= Duration.ofSeconds(2).toNanos());
     }
   }
 

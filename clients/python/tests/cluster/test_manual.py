@@ -83,8 +83,8 @@ def test_asyncio(shop, capsys):
         async with kvorum.AsyncClient() as client:
             shop = client.keyspace("default")
             await asyncio.gather(*(shop.add("visits/home", 1) for _ in range(10)))
-            async for page in shop.scan("visits/"):
-                print(page.key, page.text)
+            async for entry in shop.scan("visits/"):
+                print(entry.key, entry.text)
 
     asyncio.run(main())
     assert capsys.readouterr().out == "visits/home 10\n"

@@ -25,9 +25,6 @@ final class Exchanges {
   private static final long ANSWER_NANOS = Duration.ofSeconds(1).toNanos();
   private static final Duration AVOID_REFUSING = Duration.ofSeconds(1);
 
-  /** Nodes forget writers and idempotency keys after ten minutes. */
-  private static final long REPEAT_MILLIS_MAX = Duration.ofMinutes(5).toMillis();
-
   private final TransportSettings settings;
   private final ConnectionPool pool;
   private final Backoff backoff;
@@ -173,7 +170,7 @@ final class Exchanges {
     }
     long now = wallMillis.getAsLong();
     firstWriteMillis = OptionalLong.of(firstWriteMillis.orElse(now));
-    return now - firstWriteMillis.getAsLong() > REPEAT_MILLIS_MAX;
+    return now - firstWriteMillis.getAsLong() > Writer.REPEAT_TIME_MAX.toMillis();
   }
 
   /** Returns false if the call must end instead. */

@@ -4,12 +4,19 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Base64;
 
 /** Names requests so that shards recognize a repeat. It has one request open at a time. */
 public final class Writer {
   /** How many lines a bulk batch with a writer may have. */
   public static final int LINES_MAX = 256;
+
+  /**
+   * How long after its first attempt a write in doubt may be repeated. Nodes forget writers and
+   * idempotency keys after ten minutes, and would then apply a repeat a second time.
+   */
+  public static final Duration REPEAT_TIME_MAX = Duration.ofMinutes(5);
 
   private static final int ID_BYTES = 16;
 

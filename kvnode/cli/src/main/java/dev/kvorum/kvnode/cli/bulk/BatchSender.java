@@ -166,7 +166,7 @@ final class BatchSender implements Runnable {
     return new CommandFailedException(
         ExitCode.UNKNOWN,
         "%s may be written or not: no node has confirmed it within %d minutes"
-            .formatted(listener.name(line), RepeatWindow.LENGTH.toMinutes()),
+            .formatted(listener.name(line), Writer.REPEAT_TIME_MAX.toMinutes()),
         "");
   }
 

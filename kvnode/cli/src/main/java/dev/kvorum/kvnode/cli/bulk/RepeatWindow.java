@@ -1,16 +1,14 @@
 package dev.kvorum.kvnode.cli.bulk;
 
-import java.time.Duration;
+import dev.kvorum.client.call.Writer;
 import java.util.function.LongSupplier;
 
 /**
- * The time in which lines in doubt may be sent again. Nodes forget a writer after ten minutes, and
- * would then apply a repeat a second time. It reads both clocks, as the monotonic one stands still
- * while the machine is suspended, and the wall clock may be set back. Not thread-safe.
+ * The time in which lines in doubt may be sent again: {@link Writer#REPEAT_TIME_MAX}. It reads both
+ * clocks, as the monotonic one stands still while the machine is suspended, and the wall clock may
+ * be set back. Not thread-safe.
  */
 final class RepeatWindow {
-  static final Duration LENGTH = Duration.ofMinutes(5);
-
   private final LongSupplier monotonicNanos;
   private final LongSupplier wallMillis;
   private long beginNanos;
@@ -28,7 +26,7 @@ final class RepeatWindow {
   }
 
   boolean isOver() {
-    return monotonicNanos.getAsLong() - beginNanos > LENGTH.toNanos()
-        || wallMillis.getAsLong() - beginMillis > LENGTH.toMillis();
+    return monotonicNanos.getAsLong() - beginNanos > Writer.REPEAT_TIME_MAX.toNanos()
+        || wallMillis.getAsLong() - beginMillis > Writer.REPEAT_TIME_MAX.toMillis();
   }
 }

@@ -25,8 +25,9 @@ type sharedCase struct {
 }
 
 var table struct {
-	Cases   []sharedCase
-	Answers map[string]string
+	ReservedHeaders []string
+	Cases           []sharedCase
+	Answers         map[string]string
 }
 
 func init() { must(0, json.Unmarshal(must(os.ReadFile("../cases.json")), &table)) }

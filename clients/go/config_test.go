@@ -24,10 +24,11 @@ func TestTheUserAgentHasTheVersionUnlessTheApplicationNamesAnother(t *testing.T)
 }
 
 func TestHeadersThatWouldBreakARequestAreRefused(t *testing.T) {
-	for name, value := range map[string]string{
-		"": "secret", "A: secret": "", "A": "secret\r\nB: b", "B": "secret\x00", "authorization": "secret",
-		"Content-Length": "secret", "If-Match": "secret", "X-Idempotency-Key": "secret",
-	} {
+	headers := map[string]string{"": "secret", "A: secret": "", "A": "secret\r\nB: b", "B": "secret\x00"}
+	for _, name := range table.ReservedHeaders {
+		headers[strings.ToUpper(name)] = "secret"
+	}
+	for name, value := range headers {
 		_, err := kvorum.New(kvorum.Config{Headers: http.Header{name: {value}}})
 		if err == nil || strings.Contains(err.Error(), "secret") {
 			t.Errorf("the header %q gives the error %v", name, err)

@@ -13,8 +13,8 @@ import (
 // an [http.Transport] would repeat writes.
 var reservedHeaders = []string{
 	"Accept", "Accept-Encoding", "Authorization", "Connection", "Content-Encoding", "Content-Length", "Content-Type",
-	"Expect", "Host", "Idempotency-Key", "If-Match", "If-None-Match", "Last-Event-Id", "Trailer", "Transfer-Encoding",
-	"Upgrade", "X-Idempotency-Key",
+	"Expect", "Host", "Idempotency-Key", "If-Match", "If-None-Match", "Last-Event-Id", "Prefer", "Trailer",
+	"Transfer-Encoding", "Upgrade", "X-Idempotency-Key",
 }
 
 var headerNamePattern = regexp.MustCompile("^[-!#$%&'*+.^_`|~0-9A-Za-z]+$")

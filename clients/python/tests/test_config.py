@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import certifi
 import pytest
 import trustme
-from conftest import answer
+from conftest import TABLE, answer
 
 import kvorum
 
@@ -27,7 +27,7 @@ def test_the_user_agent_has_the_version_of_the_package(start_node, connect):
     "headers",
     [
         *({"X-Key": f"secret{character}"} for character in "\r\n\0\x7fé"),
-        *({name: "secret"} for name in ["", "X-Key: secret", "X\n", "Host", "content-LENGTH", "Authorization"]),
+        *({name: "secret"} for name in ["", "X-Key: secret", "X\n", *TABLE["reservedHeaders"]]),
     ],
 )
 def test_a_header_that_would_break_requests_is_refused(headers):

@@ -29,8 +29,10 @@ _RESERVED_HEADERS = {  # they would change what a request does, or how its answe
     "if-none-match",
     "last-event-id",
     "prefer",
+    "trailer",
     "transfer-encoding",
     "upgrade",
+    "x-idempotency-key",
 }
 
 
@@ -78,7 +80,7 @@ def _headers_with(extra: Mapping[str, str]) -> dict[str, str]:
         if not _HEADER_NAME.fullmatch(name):
             raise ValueError("the name of a header may have only letters, digits and characters such as - and _")
         if name.lower() in _RESERVED_HEADERS:
-            raise ValueError(f"an application can't set the header {name}: the client does")
+            raise ValueError(f"an application can't set the header {name}")
         if not _HEADER_VALUE.fullmatch(value):
             raise ValueError(f"the value of the header {name} may have only printable ASCII characters")
         headers[name.lower()] = value.strip()

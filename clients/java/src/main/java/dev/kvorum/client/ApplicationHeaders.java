@@ -25,8 +25,11 @@ final class ApplicationHeaders {
           "if-match",
           "if-none-match",
           "last-event-id",
+          "prefer",
+          "trailer",
           "transfer-encoding",
-          "upgrade");
+          "upgrade",
+          "x-idempotency-key");
 
   private static final Pattern NAME = Pattern.compile("[-!#$%&'*+.^_`|~0-9A-Za-z]+");
 
@@ -46,8 +49,7 @@ final class ApplicationHeaders {
       throw new IllegalArgumentException("'" + name + "' is no name of a header");
     }
     if (RESERVED.contains(lower)) {
-      throw new IllegalArgumentException(
-          "an application can't set the header " + name + ": the client does");
+      throw new IllegalArgumentException("an application can't set the header " + name);
     }
     return lower.equals("user-agent") ? "User-Agent" : lower;
   }

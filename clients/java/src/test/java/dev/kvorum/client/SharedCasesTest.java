@@ -1,6 +1,7 @@
 package dev.kvorum.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** Runs {@code clients/cases.json}, as the clients for Go and Python do. */
@@ -37,6 +39,16 @@ class SharedCasesTest {
       }
     }
     return tests;
+  }
+
+  @Test
+  void anApplicationCannotSetAReservedHeader() {
+    for (JsonNode name : table.required("reservedHeaders")) {
+      assertThrows(
+          IllegalArgumentException.class,
+          () -> Kvorum.builder().header(name.asText(), "x"),
+          name::asText);
+    }
   }
 
   private static List<List<String>> scripts(JsonNode answers) {

@@ -5,6 +5,7 @@ import dev.kvorum.client.call.RetryRules.Step;
 import dev.kvorum.client.call.Transport;
 import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.ProblemDetail;
+import dev.kvorum.client.http.WriteOutcome;
 import dev.kvorum.client.lock.LeaseTimer;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -17,6 +18,7 @@ import java.util.function.Supplier;
 
 /** Waits until a lock is free, and takes it. Where several wait, any may be the next. */
 final class LockWaiter {
+  private static final int PRECONDITION_FAILED = 412;
 
   /** Looked up once, as the name of the host may take long. */
   private static final byte[] SELF = Operation.utf8(self());
@@ -96,7 +98,7 @@ final class LockWaiter {
   /** Returns the present obstacle, or nothing if it is time to try to take the lock. */
   private Optional<KvorumException> poll(KvorumException last) {
     try {
-      return paced(requests::holder).map(holder -> last);
+      return paced(requests::holder).map(holder -> obstacleWith(holder, last));
     } catch (NotDoneException failed) {
       Optional<Failure> failure = failed.lastFailure();
       if (failure.filter(PollPace::isThrottled).isPresent()) {
@@ -105,6 +107,15 @@ final class LockWaiter {
       // Without a Retry-After, the attempt to take the lock reports what is wrong.
       return failure.flatMap(Failure::retryAfter).map(time -> withDoubt(failed));
     }
+  }
+
+  /** A rate limit that has refused the take is no longer the reason once a poll finds a holder. */
+  private KvorumException obstacleWith(String holder, KvorumException last) {
+    return !isInDoubt
+            && last.lastFailure().orElse(null) instanceof Failure.Answered answer
+            && PollPace.isThrottled(answer)
+        ? held(holder, answer)
+        : last;
   }
 
   /** Tells the pace how a request has ended. */
@@ -128,7 +139,7 @@ final class LockWaiter {
     Reply reply = paced(() -> requests.acquire(SELF));
     if (reply.problem().isPresent()) {
       isInDoubt = false;
-      throw held(reply.problem().get());
+      throw held(nameOfHolder(), reply.problem().get());
     }
     if (reply.version().isEmpty()) {
       String reason = "the answer has no ETag, which a lock needs: a proxy must keep that header";
@@ -154,12 +165,12 @@ final class LockWaiter {
         new CallFailedException(isInterrupted ? Transport.INTERRUPTED : Transport.CLOSED));
   }
 
-  private NotDoneException held(Failure.Answered answer) {
+  private NotDoneException held(String holder, Failure.Answered answer) {
     String summary =
-        "'%s' is held by %s"
-            .formatted(new String(requests.key(), StandardCharsets.UTF_8), nameOfHolder());
-    ProblemDetail detail = answer.detail();
-    var problem = new ProblemDetail(detail.status(), detail.type(), summary, "", detail.outcome());
+        "'%s' is held by %s".formatted(new String(requests.key(), StandardCharsets.UTF_8), holder);
+    var problem =
+        new ProblemDetail(
+            PRECONDITION_FAILED, "precondition-failed", summary, "", WriteOutcome.REJECTED);
     var held = new Failure.Answered(answer.endpoint(), problem, answer.version(), answer.body());
     return new NotDoneException(name(), new CallFailedException(held, Step.NOT_DONE));
   }

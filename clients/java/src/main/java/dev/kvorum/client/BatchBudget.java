@@ -20,6 +20,13 @@ final class BatchBudget {
 
   private static final long PERIOD_NANOS = Duration.ofMillis(500).toNanos();
 
+  /** A call ends with the whole answer, so small values would wait behind hundreds of megabytes. */
+  private static final int ANSWER_BYTES_MAX = 4 << 20;
+
+  /** About so many of the latest reads make up the mean size of a value. */
+  private static final int READS_OF_MEAN = 16;
+
+  private int meanValueBytes;
   private long period;
   private long unitsOfPeriod;
   private long unitsOfPeriodBefore;
@@ -32,6 +39,15 @@ final class BatchBudget {
   void addServed(QueuedCall call, long nowNanos) {
     advanceTo(nowNanos);
     unitsOfPeriod += unitsOf(call);
+  }
+
+  void addReadValue(int bytes) {
+    meanValueBytes += (bytes - meanValueBytes) / READS_OF_MEAN;
+  }
+
+  /** How many reads a batch may have, if their values are as large as the latest ones. */
+  int reads() {
+    return ANSWER_BYTES_MAX / (1 + meanValueBytes);
   }
 
   long units(long nowNanos) {

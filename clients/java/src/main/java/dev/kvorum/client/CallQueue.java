@@ -108,7 +108,10 @@ final class CallQueue {
   /** The caller must {@link #finish} each call of the batch, and then {@link #end} it. */
   Optional<Batch> take() {
     for (Lane lane = due.poll(); lane != null; lane = due.poll()) {
-      List<QueuedCall> calls = lane.take(budget.units(nowNanos), this::leavesAsDropped);
+      long units = budget.units(nowNanos);
+      List<QueuedCall> calls =
+          lane.take(
+              lane.id.hasWrites() ? units : Math.min(units, budget.reads()), this::leavesAsDropped);
       calls.forEach(waiting::remove);
       Optional<Batch> batch =
           calls.isEmpty() ? Optional.empty() : Optional.of(lane.begin(calls, nowNanos));
@@ -138,6 +141,9 @@ final class CallQueue {
     call.isFinished = true;
     if (call.wasServedAtOnce()) {
       budget.addServed(call, nowNanos);
+      if (!call.operation.isWrite()) {
+        budget.addReadValue(call.returnedBytes());
+      }
     }
     if (call.isOutcomeUnknown()) {
       for (QueuedCall later = call.next; later != null; later = later.next) {

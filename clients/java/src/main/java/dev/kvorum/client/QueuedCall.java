@@ -33,6 +33,7 @@ abstract sealed class QueuedCall permits AsyncCall, BlockingCall {
   private @Nullable Supplier<Reply> outcome;
   private boolean mayBeApplied;
   private boolean wasServedAtOnce;
+  private int returnedBytes;
 
   QueuedCall(KeyspaceCalls calls, Operation operation, Begun begun, Optional<Route> route) {
     this.calls = calls;
@@ -60,6 +61,7 @@ abstract sealed class QueuedCall permits AsyncCall, BlockingCall {
 
   void end(Reply reply, int attempts) {
     wasServedAtOnce = attempts == 1;
+    returnedBytes = reply.value().length;
     end(
         () -> {
           calls.report(begun, CallListener.Outcome.RESULT, attempts);
@@ -98,6 +100,11 @@ abstract sealed class QueuedCall permits AsyncCall, BlockingCall {
   /** Whether the first batch that it was in has brought its result. */
   boolean wasServedAtOnce() {
     return wasServedAtOnce;
+  }
+
+  /** The size of the value that a batch has brought it. */
+  int returnedBytes() {
+    return returnedBytes;
   }
 
   /** Whether it may still take effect, after a later call for its key. */

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class CallQueueTest {
@@ -110,9 +111,22 @@ class CallQueueTest {
 
   /** Ends each call of the next batch with a result, and returns how many there were. */
   private int serveNext(int attempts) {
+    return serveNext(attempts, 0);
+  }
+
+  private int serveNext(int attempts, int valueBytes) {
+    var reply =
+        new Reply(
+            200,
+            Optional.empty(),
+            new byte[valueBytes],
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     List<QueuedCall> batch = take();
     for (QueuedCall call : batch) {
-      call.end((Reply) null, attempts);
+      call.end(reply, attempts);
       finish(call);
     }
     return batch.size();
@@ -137,6 +151,25 @@ class CallQueueTest {
   void largeValuesFillTheFirstBatchSooner() {
     addPuts(10, 20 << 10);
     assertEquals(2, serveNext(1));
+  }
+
+  @Test
+  void batchesOfReadsShrinkWhileTheirValuesAreLarge() {
+    assertTrue(queue.beginOrAdd(blocking(get("first"), 1)).isPresent());
+    for (int i = 0; i < 1000; i++) {
+      addWaiting(get("k" + i));
+    }
+    queue.at(Lane.PATIENCE_NANOS).tick();
+    assertEquals(8, serveNext(1, 1 << 20));
+    List<Integer> sizes = IntStream.range(0, 20).mapToObj(i -> serveNext(1, 1 << 20)).toList();
+    assertEquals(4, sizes.get(19), sizes::toString);
+
+    sizes = IntStream.range(0, 6).mapToObj(i -> serveNext(1, 10)).toList();
+    assertTrue(sizes.get(5) > 32, sizes::toString);
+  }
+
+  private static Operation get(String key) {
+    return Operation.get(Operation.utf8(key));
   }
 
   @Test

@@ -3,7 +3,7 @@ package dev.kvorum.client;
 import dev.kvorum.client.WatchRules.Position;
 import dev.kvorum.client.call.Backoff;
 import dev.kvorum.client.call.CallFailedException;
-import dev.kvorum.client.http.Failure;
+import dev.kvorum.client.call.Holds;
 import dev.kvorum.client.http.ServerEvents;
 import java.time.Duration;
 import java.util.Objects;
@@ -36,6 +36,11 @@ final class WatchLoop {
 
   private Backoff backoff = Backoff.endless();
 
+  /**
+   * A node's {@code Retry-After} may outlast one try to connect. The watch then asks the others.
+   */
+  private final Holds holds = new Holds();
+
   WatchLoop(
       KeyspaceCalls calls,
       WatchRequest request,
@@ -57,7 +62,7 @@ final class WatchLoop {
         if (failure.isPresent() && !isClosed()) {
           recover(failure.get());
         }
-        pauseAfter(failure);
+        pause();
       }
     } catch (Throwable end) { // a listener in Kotlin may throw a checked exception
       if (!begun.completeExceptionally(end) && !isClosed()) {
@@ -66,15 +71,9 @@ final class WatchLoop {
     }
   }
 
-  private void pauseAfter(Optional<NotDoneException> failure) {
-    Duration retryAfter =
-        failure
-            .flatMap(KvorumException::lastFailure)
-            .flatMap(Failure::retryAfter)
-            .orElse(Duration.ZERO);
+  private void pause() {
     try {
-      long nanos = Math.max(retryAfter.toNanos(), backoff.nextPauseNanos());
-      var unused = closed.await(nanos, TimeUnit.NANOSECONDS);
+      var unused = closed.await(backoff.nextPauseNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw WatchStream.notDone(calls, new CallFailedException("the thread is interrupted"));
@@ -92,8 +91,8 @@ final class WatchLoop {
   private Optional<NotDoneException> connect() {
     WatchStream opened;
     try {
-      opened =
-          new WatchStream(calls, request, cursor.orElse(listCursor.orElse(from.text)), position());
+      String start = cursor.orElse(listCursor.orElse(from.text));
+      opened = new WatchStream(calls, request, start, position(), holds);
     } catch (NotDoneException refused) {
       if (!begun.isDone()) {
         throw refused;
@@ -160,7 +159,8 @@ final class WatchLoop {
   }
 
   private void recover(NotDoneException failure) {
-    WatchRules.Step step = rules.after(failure.problem(), position(), System.nanoTime());
+    Position stoppedAt = position();
+    WatchRules.Step step = rules.after(failure.problem(), stoppedAt, System.nanoTime());
     if (step == WatchRules.Step.FAIL) {
       throw failure;
     }
@@ -168,7 +168,10 @@ final class WatchLoop {
       cursor = Optional.empty();
       listCursor = Optional.empty();
     }
-    listener.onRetry(failure);
+    // A list that can't go on has lost neither its node nor a change, so onReset alone reports it.
+    if (step != WatchRules.Step.LIST_AGAIN || stoppedAt != Position.WITHIN_LIST) {
+      listener.onRetry(failure);
+    }
   }
 
   Optional<String> cursor() {

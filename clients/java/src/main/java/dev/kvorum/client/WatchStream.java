@@ -1,6 +1,7 @@
 package dev.kvorum.client;
 
 import dev.kvorum.client.call.CallFailedException;
+import dev.kvorum.client.call.Holds;
 import dev.kvorum.client.call.OpenResponse;
 import dev.kvorum.client.call.RetryRules;
 import dev.kvorum.client.http.Failure;
@@ -30,7 +31,12 @@ final class WatchStream implements AutoCloseable {
   private final ServerEvents events;
 
   /** Sends no {@code Accept: text/event-stream}, with which nodes hide a 503 and a 410. */
-  WatchStream(KeyspaceCalls calls, WatchRequest watch, String from, WatchRules.Position position) {
+  WatchStream(
+      KeyspaceCalls calls,
+      WatchRequest watch,
+      String from,
+      WatchRules.Position position,
+      Holds holds) {
     this.calls = calls;
     Request request =
         Request.get("/watch/" + KeyTarget.queryValue(Operation.utf8(calls.keyspace())))
@@ -43,7 +49,7 @@ final class WatchStream implements AutoCloseable {
       request = request.with("Prefer", "resumable-list");
     }
     try {
-      open = calls.transport().open(request, calls.settings().timeout(), SILENCE_MAX);
+      open = calls.transport().open(request, calls.settings().timeout(), SILENCE_MAX, holds);
     } catch (CallFailedException failed) {
       throw notDone(calls, failed);
     }

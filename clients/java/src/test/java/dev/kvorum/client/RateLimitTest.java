@@ -24,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
@@ -166,6 +167,18 @@ class RateLimitTest {
   }
 
   @Test
+  void aWaiterWhoseTakeMetARateLimitNamesTheHolderThatItFindsLater() throws IOException {
+    try (var node = new ScriptedNode(limited(4), ok(6, "ann"))) {
+      Keyspace shop = node.client().timeout(Duration.ofSeconds(4)).build().keyspace("shop");
+      var failed =
+          assertThrows(NotDoneException.class, () -> shop.lock("a", TTL, Duration.ofSeconds(8)));
+
+      assertTrue(failed.is("precondition-failed"), failed::getMessage);
+      assertTrue(failed.getMessage().contains("'a' is held by ann"), failed::getMessage);
+    }
+  }
+
+  @Test
   void aWaiterPollsLessOftenAfterEachRateLimit() throws IOException {
     try (var node =
             timedNode(
@@ -196,6 +209,44 @@ class RateLimitTest {
 
     IntStream.range(0, 100).forEach(i -> pace.served());
     assertEquals(0, Duration.ofNanos(pace.nextPauseNanos(Long.MAX_VALUE)).toSeconds());
+  }
+
+  @Test
+  void aWatchGoesOnWithAnotherNodeDuringALongRetryAfter() throws Exception {
+    var isBack = new AtomicBoolean();
+    var end = new CompletableFuture<Throwable>();
+    var listener =
+        new WatchListener() {
+          @Override
+          public void onChange(Change change) {}
+
+          @Override
+          public void onRetry(KvorumException cause) {
+            isBack.set(cause.is("rate-limited") || cause.is("no-leader"));
+          }
+
+          @Override
+          public void onError(Throwable cause) {
+            end.complete(cause);
+          }
+        };
+    try (var first = new ScriptedNode(WatchTest.stream("id: one\n\n"), limited(3600));
+        var second =
+            new ScriptedNode(
+                request ->
+                    isBack.get()
+                        ? WatchTest.FORBIDDEN
+                        : problem(503, "no-leader", "Retry-After: 5"));
+        Kvorum client =
+            Kvorum.builder()
+                .endpoints(first.url(), second.url())
+                .timeout(Duration.ofSeconds(4))
+                .build()) {
+      client.keyspace("shop").watch("", From.NOW, listener);
+
+      assertTrue(assertInstanceOf(NotDoneException.class, end.get()).is("forbidden"));
+      assertEquals(2, first.requests.size());
+    }
   }
 
   @Test

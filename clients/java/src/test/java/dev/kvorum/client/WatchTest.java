@@ -153,6 +153,11 @@ class WatchTest {
           public void onCursor(String cursor) {
             all.add("at " + cursor);
           }
+
+          @Override
+          public void onRetry(KvorumException cause) {
+            all.add("retry");
+          }
         };
     try (var node =
         new ScriptedNode(

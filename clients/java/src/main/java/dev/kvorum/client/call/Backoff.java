@@ -41,13 +41,12 @@ public final class Backoff {
     return nanos;
   }
 
-  /** Whether time for an attempt is left after a pause of this length. */
-  boolean hasTimeAfter(long nanos) {
-    return deadlineNanos - System.nanoTime() - nanos >= ATTEMPT_NANOS_MIN;
+  static boolean hasTimeForAttempt(long leftNanos) {
+    return leftNanos >= ATTEMPT_NANOS_MIN;
   }
 
   boolean pause(long nanos) {
-    if (!hasTimeAfter(nanos)) {
+    if (!hasTimeForAttempt(deadlineNanos - System.nanoTime() - nanos)) {
       return false;
     }
     try {

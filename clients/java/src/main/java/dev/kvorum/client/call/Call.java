@@ -20,10 +20,10 @@ public final class Call implements AutoCloseable {
   private String requestId = "";
   private Predicate<Failure> isWorthRepeating = failure -> true;
 
-  Call(Transport transport, long deadlineNanos) {
+  Call(Transport transport, long deadlineNanos, Holds holds) {
     this.transport = transport;
     backoff = new Backoff(deadlineNanos);
-    exchanges = new Exchanges(transport, backoff, deadlineNanos);
+    exchanges = new Exchanges(transport, backoff, deadlineNanos, holds);
   }
 
   /**

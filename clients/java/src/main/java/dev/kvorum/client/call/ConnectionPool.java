@@ -128,7 +128,7 @@ final class ConnectionPool {
     for (int i = turn; i < turn + endpoints.size(); i++) {
       Endpoint endpoint = endpoints.get(i % endpoints.size());
       for (Target target : resolve(endpoint, turn / endpoints.size(), failures)) {
-        if (holds.isTooLong(target.address())) {
+        if (holds.outlasts(target.address(), deadlineNanos)) {
           continue;
         }
         long nanos = nanosUntilFree(target.address(), holds);

@@ -30,7 +30,7 @@ final class Exchanges {
   private final Backoff backoff;
   private final long deadlineNanos;
   private final LongSupplier wallMillis;
-  private final Holds holds = new Holds();
+  private final Holds holds;
 
   private int count;
   private boolean hasMetLock;
@@ -47,7 +47,8 @@ final class Exchanges {
   /** The time that the call had left when it sent its last request. */
   private long lastLeftNanos;
 
-  Exchanges(Transport transport, Backoff backoff, long deadlineNanos) {
+  Exchanges(Transport transport, Backoff backoff, long deadlineNanos, Holds holds) {
+    this.holds = holds;
     settings = transport.settings;
     pool = transport.pool;
     wallMillis = transport.wallMillis;
@@ -145,7 +146,9 @@ final class Exchanges {
       boolean isFinal = settings.failsWhenUnreachable() || !nothingSent.wasAnyTried();
       return Attempt.failed(
           isFinal ? AttemptEnd.REJECTED : AttemptEnd.REFUSED,
-          holds.firstToEnd(Holds.Hold::isTooLong).orElse(new Failure.Unreachable(nothingSent)));
+          holds
+              .firstToEnd(hold -> hold.outlasts(deadlineNanos))
+              .orElse(new Failure.Unreachable(nothingSent)));
     }
   }
 
@@ -294,7 +297,7 @@ final class Exchanges {
       end = end == AttemptEnd.UNTRUSTED ? AttemptEnd.LOST : AttemptEnd.REFUSED;
     }
     if (end == AttemptEnd.REFUSED || end == AttemptEnd.LOST) {
-      failure.retryAfter().ifPresent(time -> holds.add(address, time, failure, backoff));
+      failure.retryAfter().ifPresent(time -> holds.add(address, time, failure));
       avoid(address, failure.retryAfter().orElse(AVOID_REFUSING));
     }
     return Attempt.failed(end, failure);

@@ -10,24 +10,32 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The addresses that have sent one call a {@code Retry-After}. It holds back only that call: behind
- * one address there may be other nodes, and other calls are for other shards. Not thread-safe.
+ * The addresses that have sent one call or watch a {@code Retry-After}. It holds back only that
+ * caller: behind one address there may be other nodes, and other calls are for other shards. Not
+ * thread-safe.
  */
-final class Holds {
+public final class Holds {
   private final Map<InetSocketAddress, Hold> holds = new HashMap<>();
 
-  /**
-   * @param isTooLong whether the call has no time for an attempt after it
-   */
-  record Hold(long untilNanos, boolean isTooLong, Failure.Answered failure) {
+  public Holds() {}
+
+  record Hold(long untilNanos, Failure.Answered failure) {
     long nanosLeft() {
       return untilNanos - System.nanoTime();
     }
+
+    /** Whether a call with this deadline has no time for an attempt after the hold. */
+    boolean outlasts(long deadlineNanos) {
+      return !Backoff.hasTimeForAttempt(deadlineNanos - untilNanos);
+    }
   }
 
-  void add(InetSocketAddress address, Duration time, Failure.Answered failure, Backoff backoff) {
-    long nanos = time.toNanos();
-    holds.put(address, new Hold(System.nanoTime() + nanos, !backoff.hasTimeAfter(nanos), failure));
+  void add(InetSocketAddress address, Duration time, Failure.Answered failure) {
+    holds.put(address, new Hold(System.nanoTime() + time.toNanos(), failure));
+  }
+
+  void forgetEnded() {
+    holds.values().removeIf(hold -> hold.nanosLeft() <= 0);
   }
 
   boolean isEmpty() {
@@ -46,9 +54,9 @@ final class Holds {
     return hold == null ? 0 : hold.nanosLeft();
   }
 
-  boolean isTooLong(InetSocketAddress address) {
+  boolean outlasts(InetSocketAddress address, long deadlineNanos) {
     Hold hold = holds.get(address);
-    return hold != null && hold.isTooLong();
+    return hold != null && hold.outlasts(deadlineNanos);
   }
 
   /** Returns the answer of the suitable hold that ends first. */

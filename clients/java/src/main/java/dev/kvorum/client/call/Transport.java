@@ -87,6 +87,10 @@ public final class Transport implements AutoCloseable {
    * @param deadlineNanos of the call, a time of {@link System#nanoTime}
    */
   public Call begin(long deadlineNanos) throws CallFailedException {
+    return begin(deadlineNanos, new Holds());
+  }
+
+  private Call begin(long deadlineNanos, Holds holds) throws CallFailedException {
     if (isClosed) {
       throw new CallFailedException(CLOSED);
     }
@@ -95,7 +99,7 @@ public final class Transport implements AutoCloseable {
       if (nanos <= 0 || !slots.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
         throw new CallFailedException("the timeout has passed before a connection was free");
       }
-      return new Call(this, deadlineNanos);
+      return new Call(this, deadlineNanos, holds);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new CallFailedException(INTERRUPTED);
@@ -121,10 +125,12 @@ public final class Transport implements AutoCloseable {
    *
    * @param timeout until the answer begins
    * @param silence after which a read of the body fails
+   * @param holds of the caller's earlier tries. It gets those of this one, too.
    */
-  public OpenResponse open(Request request, Duration timeout, Duration silence)
+  public OpenResponse open(Request request, Duration timeout, Duration silence, Holds holds)
       throws CallFailedException {
-    try (Call call = begin(System.nanoTime() + timeout.toNanos())) {
+    holds.forgetEnded();
+    try (Call call = begin(System.nanoTime() + timeout.toNanos(), holds)) {
       Response response =
           call.value(request, Exchanges.Mode.STREAM, Repetition.ALWAYS, open -> open);
       response.connection().limit(silence);

@@ -166,7 +166,8 @@ class TransportTest {
     String events = "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\n";
     try (var node = new ScriptedNode(ScriptedNode.problem(503, "busy"), events, ok(1, ""));
         var transport = transport(node)) {
-      OpenResponse watch = transport.open(Request.get("/watch/shop"), MINUTE, Duration.ofHours(1));
+      OpenResponse watch =
+          transport.open(Request.get("/watch/shop"), MINUTE, Duration.ofHours(1), new Holds());
       put(transport, Repetition.NEVER);
       assertEquals("", node.requests.get(1).parameter("timeout"));
       new Thread(watch::close).start();

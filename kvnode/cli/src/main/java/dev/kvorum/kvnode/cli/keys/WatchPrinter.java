@@ -118,7 +118,7 @@ final class WatchPrinter implements WatchListener {
       err.println("lost the connection to " + lost.endpoint() + ": going on elsewhere");
     } else if (hasMissedChanges(cause)) {
       err.println("changes were missed: all keys follow again");
-    } else if (!reason.equals(said) && !cause.is("bad-cursor")) { // the client reports the new list
+    } else if (!reason.equals(said)) {
       err.println("waiting: " + reason);
     }
     said = reason;

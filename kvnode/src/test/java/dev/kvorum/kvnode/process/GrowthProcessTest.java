@@ -39,6 +39,7 @@ class GrowthProcessTest {
           "RecentEvents",
           "ClusterEvents",
           "ClusterSamples",
+          "Period", // of NodeUsage: the usage of the last minute, which is not full before then
           "SampleRing");
 
   @TempDir Path folder;

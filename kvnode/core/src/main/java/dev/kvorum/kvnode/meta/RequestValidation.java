@@ -70,7 +70,8 @@ public final class RequestValidation {
     }
     if (state.node(node).get().state().isUsable()) {
       return refuseAsConflict(
-          "that is %s, and it takes replicas: drain it first".formatted(label(state, node)));
+          "that is %s, and it takes replicas: drain it first, or wait until it counts as dead"
+              .formatted(label(state, node)));
     }
     Optional<RequestRefusal> forSurvivor = refusalForSurvivor(state, node);
     if (forSurvivor.isPresent()) {

@@ -41,6 +41,8 @@ class Call:
 
     max_silence: float = field(default=math.inf, init=False)
     """After so many seconds, a call that may be repeated goes to another node."""
+    sent_token: str = field(default="", init=False, repr=False)
+    """The token of the latest attempt."""
     rate_limits_met: int = field(default=0, init=False)
     in_doubt: bool = field(default=False, init=False)
     _doubted_since: tuple[float, float] = field(default=(0, 0), init=False)  # on the monotonic and the wall clock

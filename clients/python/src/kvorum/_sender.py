@@ -61,8 +61,9 @@ class Sender:
 
     async def attempt(self, call: Call, endpoint: Endpoint, read: Callable[[Answer], T]) -> T:
         headers = self.cluster.headers
-        if token := self.cluster.token.get(_TOKEN_RELOAD_INTERVAL):
-            headers = headers | {"authorization": "Bearer " + token}
+        call.sent_token = self.cluster.token.get(_TOKEN_RELOAD_INTERVAL)
+        if call.sent_token:
+            headers = headers | {"authorization": "Bearer " + call.sent_token}
         return await Attempt(call, endpoint, self.pool, headers).run(read)
 
     async def sleep(self, seconds: float, alarm: Signal | None = None) -> None:
@@ -123,7 +124,6 @@ class Sender:
             while True:
                 self._check_usable(call)
                 call.prepare_attempt()
-                token = self.cluster.token.get(_TOKEN_RELOAD_INTERVAL)
                 try:
                     return await self.attempt(call, endpoint, read)
                 except Failure as caught:
@@ -135,7 +135,7 @@ class Sender:
                 elif failure.is_transient() and (call.is_repeatable() or not call.in_doubt):
                     pause = backoff.next_pause()
                     self._hold_back(call, endpoint, failure, pause)
-                elif failure.status != 401 or self.cluster.token.get(0) == token:
+                elif failure.status != 401 or self.cluster.token.get(0) == call.sent_token:
                     raise failure
                 endpoint = await self._wait_for_endpoint(call, failure, pause)
         except Failure as last:

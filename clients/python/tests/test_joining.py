@@ -110,6 +110,18 @@ def test_the_hash_is_murmur3_of_the_tag_or_the_key(key, expected):
     assert partition_hash(key) == expected
 
 
+def test_the_first_burst_of_a_client_is_joined(store, monkeypatch):
+    monkeypatch.setattr(_routes, "_QUESTION_TIME", 60)
+
+    async def burst():
+        async with kvorum.AsyncClient(replace(store.config, timeout=240, max_calls=16)) as client:
+            await asyncio.gather(*(client.keyspace().put(key, "x") for key in KEYS[0]))
+
+    asyncio.run(burst())
+    assert store.applied == dict.fromkeys(KEYS[0], 1)
+    assert sum(len(batch["lines"]) for batch in batches(store)) > len(KEYS[0]) / 2
+
+
 def test_joined_calls_keep_their_own_results(shop, store, gate):
     a, b, c, d = KEYS[0][:4]
     put, add, delete, failed = gate.gather(

@@ -37,6 +37,10 @@ class Joiner:
         try:
             self._callers.add(caller)
             lane = self._lane_for(operation) if len(self._callers) > 1 else None
+            if not lane and len(self._callers) > self._sender.cluster.max_calls:
+                # The call would wait for a place anyway. Otherwise all calls of a first burst would go alone.
+                await self._routes.wait_for_first_answer(self._sender.cluster.timeout / 4)
+                lane = self._lane_for(operation)
             if not lane:
                 entry = await self._send_alone(operation, deadline, None)
             elif isinstance(operation, Put) and len(operation.value) > _MAX_VALUE_BYTES:

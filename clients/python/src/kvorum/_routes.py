@@ -12,6 +12,7 @@ from ._call import Call
 from ._config import log
 from ._endpoint import Endpoint
 from ._failure import Failure
+from ._runtime import Signal
 from ._sender import Sender
 
 _REFRESH_INTERVAL = 5
@@ -34,6 +35,8 @@ class Routes:
         self._shards: list[Shard] = []  # in the order of their hashes
         self._calls = 0
         self._refreshed_at = -math.inf
+        self._has_asked = False
+        self._waiters: set[Signal] = set()
 
     def shard_of(self, key: bytes) -> Shard | None:
         """Returns None until the routes are known, and in a leaderless keyspace. It never waits for them.
@@ -49,7 +52,25 @@ class Routes:
             return None
         return shards[bisect.bisect(shards, partition_hash(key), key=lambda shard: shard.hash_from) - 1]
 
+    async def wait_for_first_answer(self, seconds: float) -> None:
+        """Returns at once unless the first question about the routes is under way."""
+        answered = self._sender.runtime.signal()
+        try:
+            self._waiters.add(answered)
+            if not self._has_asked and self._refreshed_at > -math.inf:
+                await self._sender.sleep(seconds, answered)
+        finally:
+            self._waiters.discard(answered)
+
     async def _refresh(self) -> None:
+        try:
+            await self._ask_endpoints()
+        finally:
+            self._has_asked = True
+            for answered in self._waiters.copy():
+                answered.set()
+
+    async def _ask_endpoints(self) -> None:
         """Routes name no address, so each endpoint is asked which shards it leads."""
         leaders: dict[int, Endpoint | None] = {}
         shards = None

@@ -189,7 +189,7 @@ record RequestLine(byte[] bytes, boolean http10) {
     return end >= last.length && Arrays.equals(bytes, end - last.length, end, last, 0, last.length);
   }
 
-  private static byte[] joined(byte[] first, byte[] second) {
+  static byte[] joined(byte[] first, byte[] second) {
     byte[] both = Arrays.copyOf(first, first.length + second.length);
     System.arraycopy(second, 0, both, first.length, second.length);
     return both;

@@ -27,6 +27,12 @@ final class RequestStream {
     byte @Nullable [] awaitMore();
   }
 
+  /**
+   * Helidon's headers keep the pieces that they were read from. With a whole read as one piece, a
+   * client that sends many requests at once would have them in memory twice.
+   */
+  private static final int HEAD_PIECE_BYTES = 2 << 10;
+
   private static final byte[] NOTHING = {};
   private static final byte[] LAST_CHUNK = "0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
@@ -40,6 +46,7 @@ final class RequestStream {
 
   private final Client client;
   private final IntConsumer holdHead;
+  private final int headPieceBytes;
   private final DataReader reader = new RenewingReader(this::next);
 
   private Part part = Part.REQUEST_LINE;
@@ -61,6 +68,11 @@ final class RequestStream {
    * @param holdHead is told how long the request line and headers are so far, and may throw
    */
   RequestStream(Client client, IntConsumer holdHead) {
+    this(client, holdHead, HEAD_PIECE_BYTES);
+  }
+
+  RequestStream(Client client, IntConsumer holdHead, int headPieceBytes) {
+    this.headPieceBytes = headPieceBytes;
     this.holdHead = holdHead;
     this.client = client;
   }
@@ -87,35 +99,46 @@ final class RequestStream {
     switch (bodyFraming) {
       case BodyFraming.Length(long bytes) -> {
         if (given > bytes) {
-          ahead = reader.readBytes(given); // includes the next request
+          takeBack(given); // includes the next request
           given = 0;
         }
         bodyBytes = bytes - given;
         part = bodyBytes > 0 ? Part.BODY : Part.REQUEST_LINE;
       }
       case BodyFraming.Chunks() -> {
-        ahead = given > 0 ? reader.readBytes(given) : NOTHING;
+        takeBack(given);
         chunks = new ChunkDecoder(HttpLimits.DISCARD_BYTES_MAX);
         part = Part.CHUNKS;
       }
     }
   }
 
+  /** Moves the bytes that Helidon has got, but not read, back to {@link #ahead}. */
+  private void takeBack(int given) {
+    if (given > 0) {
+      ahead = RequestLine.joined(reader.readBytes(given), ahead);
+    }
+  }
+
   private byte @Nullable [] next() {
     return switch (part) {
-      case REQUEST_LINE -> countHead(requestLine());
+      case REQUEST_LINE -> headPiece(requestLine());
       case HEADERS -> {
         holdHead.accept(headBytes);
-        yield countHead(more());
+        yield headPiece(more());
       }
       case BODY -> body();
       case CHUNKS -> chunk();
     };
   }
 
-  private byte @Nullable [] countHead(byte @Nullable [] bytes) {
-    headBytes += bytes == null ? 0 : bytes.length;
-    return bytes;
+  private byte @Nullable [] headPiece(byte @Nullable [] bytes) {
+    if (bytes == null) {
+      return null;
+    }
+    byte[] piece = first(headPieceBytes, bytes);
+    headBytes += piece.length;
+    return piece;
   }
 
   /** At least the complete first line of a request, unless the client stops before. */

@@ -102,7 +102,11 @@ class RequestStreamTest {
 
   /** Parses all requests with Helidon's own classes, in the order of its connection. */
   private static List<String> read(Queue<byte[]> pieces) {
-    var requests = new RequestStream(new Pieces(pieces), _ -> {});
+    return read(pieces, Integer.MAX_VALUE);
+  }
+
+  private static List<String> read(Queue<byte[]> pieces, int headPieceBytes) {
+    var requests = new RequestStream(new Pieces(pieces), _ -> {}, headPieceBytes);
     DataReader reader = requests.reader();
     List<String> read = new ArrayList<>();
     while (true) {
@@ -166,6 +170,23 @@ class RequestStreamTest {
     for (int at = 1; at < PIPELINE.length(); at++) {
       assertEquals(READ, read(split(at)), "split at " + at);
     }
+  }
+
+  @Test
+  void everySizeOfThePiecesOfAHeadGivesTheSame() {
+    for (int bytes = 1; bytes < 100; bytes++) {
+      for (int at = 1; at < PIPELINE.length(); at++) {
+        assertEquals(READ, read(split(at), bytes), bytes + " bytes, split at " + at);
+      }
+    }
+  }
+
+  @Test
+  void helidonGetsOnlyTheBeginningOfManyRequestsThatArriveAtOnce() {
+    byte[] all = RawConnection.latin1("GET /1 HTTP/1.1\r\nHost: a\r\n\r\n".repeat(280));
+    var requests = new RequestStream(new Pieces(new ArrayDeque<>(List.of(all))), _ -> {});
+    requests.reader().ensureAvailable();
+    assertEquals(2 << 10, requests.reader().available());
   }
 
   @Test

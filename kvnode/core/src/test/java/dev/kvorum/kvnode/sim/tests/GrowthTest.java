@@ -61,9 +61,13 @@ class GrowthTest {
   /** The JSON of the id of a removed node. */
   private static final int NODE_ID_BYTES = 24;
 
-  /** These have limits that 10 N cycles don't reach: the last events, and LevelDB's caches. */
+  /**
+   * These have limits that N cycles don't reach: the last events, LevelDB's caches, and the terms
+   * in the log of a shard that gets an entry only when its leader changes.
+   */
   private static final Set<String> CLASSES_WITH_HIGH_LIMITS =
-      Set.of("RecentEvents", "MemTable", "LRUCache", "TableCache", "KeyCopyingTableCache");
+      Set.of(
+          "RecentEvents", "MemTable", "LRUCache", "TableCache", "KeyCopyingTableCache", "TermRuns");
 
   /** The log of an engine on disk has only its limit of bytes, which N cycles have to reach. */
   private static final ReplicaContext.Limits SHORT_LOGS =

@@ -58,18 +58,25 @@ public final class Allowance {
   }
 
   /**
-   * Takes a request that renews or frees a lock, although {@link #admit} has refused it. Otherwise
-   * the user's other requests, even those that wait for this lock, would cost the holder its lock.
-   * Such requests may take half of the limit. They count as all others do, so they don't raise it.
+   * As {@link #admit}, for a request without a body that renews or frees a lock. Beyond the limits,
+   * such requests may still take half of the limit of requests, rounded up. Otherwise the user's
+   * other requests, even those that wait for this lock, would cost the holder its lock. They count
+   * as all others do, so they don't raise the limit.
    */
-  public synchronized boolean tryAdmitHolder() {
+  public synchronized Optional<Exceeded> admitHolder() {
+    Optional<Exceeded> exceeded = admit(0);
+    if (exceeded.isEmpty()) {
+      return exceeded;
+    }
     long now = clock.nanos();
-    if (holdersReserve.secondsToWait(now) > 0) {
-      return false;
+    long forReserve = holdersReserve.secondsToWait(now);
+    if (forReserve > 0) {
+      // The user's whole excess may take longer to pay off than the lock lives.
+      return exceeded.map(over -> new Exceeded(over.limit(), over.perSecond(), forReserve));
     }
     holdersReserve.take(1, now);
     requests.take(1, now);
-    return true;
+    return Optional.empty();
   }
 
   public synchronized void take(long moreRequests, long moreBytes) {

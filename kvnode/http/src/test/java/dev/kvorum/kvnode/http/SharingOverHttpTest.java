@@ -199,6 +199,28 @@ class SharingOverHttpTest {
     }
   }
 
+  @Test
+  void aHolderWaitsOnlyForTheReserveAndNotForTheExcessOfABatch() throws IOException {
+    String renewal = "PATCH /kv/default/lock?ttl=10s\r\nIf-Match: \"1\"";
+    limit("{\"requestsPerSecond\":2}");
+    send(shop, "POST /kv/default", BATCH.repeat(40));
+    assertEquals(1, admitted(renewal));
+    assertEquals("60", send(shop, "GET /kv/default/lock", "").header("retry-after"));
+    assertEquals("1", send(shop, renewal, "").header("retry-after"));
+    clock.passMillis(1000);
+    assertEquals(1, admitted(renewal));
+  }
+
+  @Test
+  void aRequestWithABodyGetsNothingOfTheHoldersReserve() throws IOException {
+    String release = "DELETE /kv/default/lock\r\nIf-Match: \"1\"";
+    limit("{\"bytesPerSecond\":1000}");
+    send(shop, "PUT /kv/default/a", "x".repeat(0x1000));
+    assertEquals(429, send(shop, release, "body").status());
+    assertEquals(429, sendChunked(shop, release, "body").status());
+    assertEquals(412, send(shop, release, "").status());
+  }
+
   /** How many requests the user can send before one is beyond its limit. */
   private int admitted(String head) throws IOException {
     int count = 0;
@@ -218,16 +240,7 @@ class SharingOverHttpTest {
     assertWaitsFourSeconds();
     assertTrue(send(shop, "GET /kv/default", "").text().contains(value));
     assertWaitsFourSeconds();
-    try (var connection = servers.ports.connect()) {
-      connection.send(
-          RawConnection.latin1(
-              "PUT /kv/default/a HTTP/1.1\r\nHost: localhost"
-                  + ClosedServers.bearer(shop)
-                  + "\r\nTransfer-Encoding: chunked\r\n\r\n1000\r\n"
-                  + value
-                  + "\r\n0\r\n\r\n"));
-      assertEquals(200, connection.read().status());
-    }
+    assertEquals(200, sendChunked(shop, "PUT /kv/default/a", value).status());
     assertWaitsFourSeconds();
   }
 
@@ -366,6 +379,17 @@ class SharingOverHttpTest {
 
   private Response send(Token user, String head, String body) throws IOException {
     return servers.ports.client(head + ClosedServers.bearer(user), body);
+  }
+
+  private Response sendChunked(Token user, String head, String body) throws IOException {
+    try (var connection = servers.ports.connect()) {
+      connection.send(
+          RawConnection.latin1(
+              TestServers.versioned(head + ClosedServers.bearer(user))
+                  + "\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n"
+                  + "%x\r\n%s\r\n0\r\n\r\n".formatted(body.length(), body)));
+      return connection.read();
+    }
   }
 
   private TopInfo top(String query) throws IOException {

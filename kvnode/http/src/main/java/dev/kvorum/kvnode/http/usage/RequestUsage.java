@@ -220,9 +220,11 @@ public final class RequestUsage {
   }
 
   private Optional<Allowance.Exceeded> exceeded(Allowance allowance, long declaredBytes) {
-    return allowance
-        .admit(declaredBytes)
-        .filter(_ -> !(declaredBytes == 0 && mayBeOfLockHolder() && allowance.tryAdmitHolder()));
+    boolean hasBody =
+        declaredBytes > 0 || request.headers().contains(HeaderNames.TRANSFER_ENCODING);
+    return !hasBody && mayBeOfLockHolder()
+        ? allowance.admitHolder()
+        : allowance.admit(declaredBytes);
   }
 
   /** A holder renews its lock with a PATCH and frees it with a DELETE, both for one version. */

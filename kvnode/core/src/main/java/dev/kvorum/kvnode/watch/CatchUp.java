@@ -22,6 +22,7 @@ final class CatchUp {
 
   private final Watches watches;
   private final WatchedKeyspace keyspace;
+  private final byte[] prefix;
   private final KeyRange keys;
   private final WatchOutput output;
   private final Clock clock;
@@ -31,10 +32,11 @@ final class CatchUp {
    */
   private long silentNanos;
 
-  CatchUp(Watches watches, WatchedKeyspace keyspace, KeyRange keys, WatchOutput output) {
+  CatchUp(Watches watches, WatchedKeyspace keyspace, byte[] prefix, WatchOutput output) {
     this.watches = watches;
     this.keyspace = keyspace;
-    this.keys = keys;
+    this.prefix = prefix;
+    keys = KeyRange.prefix(prefix);
     this.output = output;
     clock = keyspace.context().clock();
   }
@@ -78,7 +80,8 @@ final class CatchUp {
       turn.shrinkTo(WatchMemory.bytesOf(puts) + ENCODER_BYTES);
       silentNanos = 0;
       if (isServed()) {
-        output.tellKeys(puts, page.more());
+        output.tellKeys(
+            puts, page.more().map(more -> new ListCursor(output.cursor(), prefix, more.start())));
       }
       return page.more();
     }

@@ -78,6 +78,11 @@ public final class ChangeStream implements AutoCloseable {
     return begun;
   }
 
+  /** Empty if the text is no cursor of a list with this watch's prefix. */
+  public Optional<ListCursor> parseListCursor(String text) {
+    return ListCursor.parse(text, prefix);
+  }
+
   /** Goes on with a list that was broken off; otherwise as {@link #beginNow}. */
   public ChangesResult resumeList(ListCursor from) {
     unlisted = Optional.of(from.restOf(keys));
@@ -131,7 +136,7 @@ public final class ChangeStream implements AutoCloseable {
     var output =
         new WatchOutput(client, keyspace.context().clock(), isOver, Objects.requireNonNull(start));
     start = null;
-    var catchUp = new CatchUp(watches, keyspace, keys, output);
+    var catchUp = new CatchUp(watches, keyspace, prefix, output);
     if (unlisted.isPresent()) {
       catchUp.list(unlisted.get());
     }

@@ -222,7 +222,7 @@ public final class WatchCursor {
     throw new IllegalArgumentException("a number of more than 64 bits");
   }
 
-  static int checksum(ByteBuffer bytes) {
+  private static int checksum(ByteBuffer bytes) {
     var crc = new CRC32C();
     crc.update(bytes);
     return (int) crc.getValue();

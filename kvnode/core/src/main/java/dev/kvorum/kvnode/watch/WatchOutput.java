@@ -81,12 +81,12 @@ final class WatchOutput {
   }
 
   /**
-   * @param rest the keys that the list has not reached; empty after its last page
+   * @param after where the list goes on after these keys; empty after its last page
    */
-  void tellKeys(List<KeyChange> keys, Optional<KeyRange> rest) throws IOException {
+  void tellKeys(List<KeyChange> keys, Optional<ListCursor> after) throws IOException {
     for (int i = 0; i < keys.size(); i++) {
-      if (i == keys.size() - 1 && rest.isPresent()) {
-        client.keyWithCursor(keys.get(i), new ListCursor(cursor, rest.get().start()));
+      if (i == keys.size() - 1 && after.isPresent()) {
+        client.keyWithCursor(keys.get(i), after.get());
       } else {
         client.change(keys.get(i), Optional.empty());
       }

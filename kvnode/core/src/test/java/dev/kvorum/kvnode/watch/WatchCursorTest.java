@@ -44,13 +44,14 @@ class WatchCursorTest {
 
   @Test
   void aListCursorKeepsItsKeyAndIsNoCursorOfChanges() {
+    byte[] prefix = {'a'};
     byte[] key = {'a', 0, -1, '.', 0};
-    String text = new ListCursor(cursor(1_000_000, 2), key).text();
-    ListCursor parsed = ListCursor.parse(text).orElseThrow();
+    String text = new ListCursor(cursor(1_000_000, 2), prefix, key).text();
+    ListCursor parsed = ListCursor.parse(text, prefix).orElseThrow();
     assertEquals(cursor(1_000_000, 2), parsed.changes());
     assertArrayEquals(key, parsed.restOf(KeyRange.ALL).start());
     assertEquals(Optional.empty(), WatchCursor.parse(text));
-    assertChangedOrCutTextsAreNone(text, ListCursor::parse);
+    assertChangedOrCutTextsAreNone(text, other -> ListCursor.parse(other, prefix));
   }
 
   private static void assertChangedOrCutTextsAreNone(

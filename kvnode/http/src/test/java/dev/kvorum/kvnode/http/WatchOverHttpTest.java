@@ -230,6 +230,21 @@ class WatchOverHttpTest {
     assertEquals(410, get("/watch/default?from=" + cursor).status());
   }
 
+  /** Otherwise the client gets {@code listed} too soon, and deletes the keys that it lacks. */
+  @ParameterizedTest
+  @CsvSource({"k, ''", "k, a", "'', k"})
+  void aListDoesNotGoOnWithAnotherPrefix(String first, String second) throws IOException {
+    storeKeysForSeveralPages();
+    servers.store.rows.put(bytes("a"), new FakeStore.Row(bytes("v"), 7));
+    serve(new ChangesResult.Gone(), new ChangesResult.Gone());
+    String list = get("/watch/default?from=start&prefix=" + first + RESUMABLE).text();
+
+    Response rest = get("/watch/default?prefix=" + second + "&from=" + cursorsIn(list).getFirst());
+
+    assertEquals(400, rest.status());
+    assertTrue(rest.text().contains("urn:kvorum:problem:bad-cursor"), rest::text);
+  }
+
   private void storeKeysForSeveralPages() {
     for (int i = 0; i < 1000; i++) {
       servers.store.rows.put(bytes("k" + i), new FakeStore.Row(bytes("v"), 7));

@@ -39,6 +39,9 @@ import java.util.SplittableRandom;
  * node. Checks that no key goes back in time, and that the copy ends like the store.
  */
 public final class WatchingClient {
+  /** The prefix of the watch. */
+  private static final byte[] ALL_KEYS = {};
+
   private static final long CONNECTED_NANOS_MAX = 2 * SECOND;
 
   /** For connections that break while keys are listed, or within a group of changes. */
@@ -165,7 +168,7 @@ public final class WatchingClient {
         watchesOf(node, store)
             .open(
                 ClusterState.DEFAULT_KEYSPACE,
-                new byte[0],
+                ALL_KEYS,
                 sequences.isPresent() ? WatchedChanges.ALL : WatchedChanges.LATEST,
                 () -> number != connection)
             .orElseThrow()) {
@@ -322,7 +325,7 @@ public final class WatchingClient {
           number,
           () -> {
             changed(key, Optional.empty());
-            inList = resumesLists ? ListCursor.parse(after.text()) : Optional.empty();
+            inList = resumesLists ? ListCursor.parse(after.text(), ALL_KEYS) : Optional.empty();
           });
     }
 

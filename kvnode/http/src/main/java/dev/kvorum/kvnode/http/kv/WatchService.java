@@ -143,7 +143,7 @@ public final class WatchService implements Gate.Guarded {
       String from,
       WatchedChanges changes,
       ServerRequest request) {
-    Optional<ListCursor> inList = ListCursor.parse(from);
+    Optional<ListCursor> inList = stream.parseListCursor(from);
     ChangesResult begun =
         switch (from) {
           case "now" -> stream.beginNow();
@@ -217,7 +217,8 @@ public final class WatchService implements Gate.Guarded {
                         ProblemType.BAD_CURSOR,
                         "from takes now, start, or the id of an event, unchanged, as the header"
                             + " Last-Event-ID does; '%s' is none."
-                                .formatted(QueryParameters.quoted(text)))
+                                .formatted(QueryParameters.quoted(text))
+                            + " The id of a listed key is valid only with the prefix of its list.")
                     .asException());
   }
 

@@ -26,7 +26,7 @@ func (w *waiter) acquire(ctx context.Context, ttl time.Duration) (*Lock, error) 
 	for {
 		lock, err := w.keyspace.tryLock(ctx, w.key, ttl, w.holder, w.waits)
 		if last := lastAttempt(err); last != nil && last.isTransient() {
-			slog.Warn("kvorum: a lock has no node, and keeps trying", "error", err)
+			slog.Warn("kvorum: no node has served the request for a lock; the client keeps trying", "error", err)
 		} else if err != ErrLocked {
 			return lock, err
 		}

@@ -111,7 +111,7 @@ func (k *Keyspace) follow(ctx context.Context, options WatchOptions, at *positio
 			return stop
 		}
 		if events == nil && (last.isTransient() || last.Type == "unauthenticated") {
-			slog.Warn("kvorum: a watch has no node, and keeps trying", "error", err)
+			slog.Warn("kvorum: no node serves a watch; the client keeps trying", "error", err)
 		}
 	}
 }

@@ -84,7 +84,7 @@ class LockWaiter:
         self._obstacle = failure
         if not failure.is_transient():
             raise replace(failure, in_doubt=self._in_doubt) from None
-        log.warning("the lock %r has no node: %s", self._requests.key, failure)
+        log.warning("no node has served the request for the lock %r: %s", self._requests.key, failure)
 
     async def _pause(self, backoff: float, deadline: float) -> None:
         """Raises the last obstacle if no endpoint may be asked before the deadline."""

@@ -97,7 +97,7 @@ class AsyncWatch:
         if not (stream or self._is_entered) or not self._recovers(failure):
             raise failure.error()
         if not stream and failure.type not in ("history-gone", "bad-cursor"):
-            log.warning("a watch has no node, and keeps trying: %s", failure)
+            log.warning("no node serves a watch; the client keeps trying: %s", failure)
         elif stream and time.monotonic() - stream.opened_at > 1:
             self._backoff = Backoff()
         if not await sender.sleep_before(

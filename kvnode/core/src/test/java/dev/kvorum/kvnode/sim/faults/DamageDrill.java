@@ -62,12 +62,18 @@ public final class DamageDrill {
     DamagedRow.in(node.replica(shardId).orElseThrow(), random)
         .ifPresent(
             row -> {
-              if (random.nextInt(3) == 0) {
+              if (random.nextInt(3) == 0 && metaOutlives(node)) {
                 compareWithout(node, victim);
               } else {
                 findAndRepair(victim, row);
               }
             });
+  }
+
+  /** Meta has only two voters if all but two nodes are being drained. */
+  private boolean metaOutlives(SimNode node) {
+    List<Long> voters = map().shard(ShardDescriptor.META).orElseThrow().votingNodes();
+    return voters.size() > 2 || !voters.contains(node.id());
   }
 
   private void compareWithout(SimNode node, Placement victim) {

@@ -58,12 +58,18 @@ final class Leader implements Role {
     return replicaState.id;
   }
 
+  /**
+   * A leader accepts nothing after its own removal. It steps down when that is committed and hears
+   * from the group no more, so it would never learn the outcome of a later entry.
+   */
   boolean acceptsProposals() {
-    return !leadershipTransfer.isUnderWay() && !replicaState.isStateMissing;
+    return !leadershipTransfer.isUnderWay()
+        && !replicaState.isStateMissing
+        && replicaState.isVoter();
   }
 
   LogPosition propose(EntryKind kind, byte[] data) {
-    Invariant.check(acceptsProposals(), "no proposals during a leadership transfer");
+    Invariant.check(acceptsProposals(), "no proposals while the leadership is ending");
     wake();
     var entry = new Entry(replicaState.log.lastIndex() + 1, replicaState.term(), kind, data);
     replicaState.append(entry);

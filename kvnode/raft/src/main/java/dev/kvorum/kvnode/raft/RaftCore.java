@@ -94,7 +94,9 @@ public final class RaftCore {
     }
   }
 
-  /** Whether {@link #propose} may be called: this replica leads, and no transfer is under way. */
+  /**
+   * Whether {@link #propose} may be called: this replica leads, and is not about to give that up.
+   */
   public boolean acceptsProposals() {
     return role instanceof Leader leader && leader.acceptsProposals();
   }

@@ -148,6 +148,16 @@ class LeaderMembershipTest {
   }
 
   @Test
+  void aLeaderAcceptsNoProposalAfterItsOwnRemoval() {
+    var coreDriver = CoreDriver.leading();
+    coreDriver.acknowledge(2);
+    coreDriver.acknowledge(3);
+    coreDriver.change(Membership.of(2L, 3L));
+    assertEquals(RoleName.LEADER, coreDriver.core.status().role());
+    assertFalse(coreDriver.core.acceptsProposals());
+  }
+
+  @Test
   void aReplicaCampaignsWhileItsOwnRemovalIsUncommitted() { // thesis §4.2.2
     var coreDriver = CoreDriver.leading();
     coreDriver.acknowledge(2);

@@ -4,11 +4,13 @@ import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.fair.FairPool;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -81,10 +83,30 @@ final class CatchUp {
       silentNanos = 0;
       if (isServed()) {
         output.tellKeys(
-            puts, page.more().map(more -> new ListCursor(output.cursor(), prefix, more.start())));
+            puts,
+            index ->
+                resumesAt(page, index).map(next -> new ListCursor(output.cursor(), prefix, next)));
       }
       return page.more();
     }
+  }
+
+  /**
+   * Returns the key at which the list goes on if it breaks after this row. Usually only the last
+   * row of a page has one. A watch of all changes needs one for each row. Otherwise:
+   *
+   * <ol>
+   *   <li>The client gets version 5 of a key, and the list breaks before the end of the page.
+   *   <li>The key is written twice. The list goes on, and repeats the key with version 7.
+   *   <li>The change to version 6 follows the list, and the client drops it as a repeat.
+   * </ol>
+   */
+  private Optional<byte[]> resumesAt(ScanResult.Page page, int index) {
+    if (keyspace.changes() == WatchedChanges.ALL) {
+      byte[] key = page.rows().get(index).key();
+      return Optional.of(Arrays.copyOf(key, key.length + 1));
+    }
+    return page.more().filter(_ -> index == page.rows().size() - 1).map(KeyRange::start);
   }
 
   /** Tells one page of each shard in which the cursor is below what the client may have seen. */

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 
 /** What one client has been told, and whether its watch goes on. For the thread of the watch. */
 final class WatchOutput {
@@ -81,11 +82,14 @@ final class WatchOutput {
   }
 
   /**
-   * @param after where the list goes on after these keys; empty after its last page
+   * @param cursorAfter for the index of a key, where the list goes on after it, if the client is to
+   *     be told that
    */
-  void tellKeys(List<KeyChange> keys, Optional<ListCursor> after) throws IOException {
+  void tellKeys(List<KeyChange> keys, IntFunction<Optional<ListCursor>> cursorAfter)
+      throws IOException {
     for (int i = 0; i < keys.size(); i++) {
-      if (i == keys.size() - 1 && after.isPresent()) {
+      Optional<ListCursor> after = cursorAfter.apply(i);
+      if (after.isPresent()) {
         client.keyWithCursor(keys.get(i), after.get());
       } else {
         client.change(keys.get(i), Optional.empty());

@@ -218,6 +218,23 @@ class WatchOverHttpTest {
   }
 
   @Test
+  void aListOfAWatchOfAllChangesGoesOnAfterAnyKeyWithoutRepeatingIt() throws IOException {
+    storeKeysForSeveralPages();
+    serve(new ChangesResult.Gone());
+    String watch = "/watch/default?changes=all&prefix=k&from=";
+    String list = get(watch + "start" + RESUMABLE).text();
+    List<String> cursors = cursorsIn(list.substring(0, list.indexOf("event: listed")));
+    assertEquals(1000, cursors.size());
+
+    for (int told : List.of(1, 2, 500, 999, 1000)) {
+      serve(new ChangesResult.Gone());
+      String rest = get(watch + cursors.get(told - 1)).text();
+      assertEquals(
+          cursors.subList(told, 1000), cursorsIn(rest.substring(0, rest.indexOf("event: listed"))));
+    }
+  }
+
+  @Test
   void aListThatHasOutlastedTheHistoryDoesNotGoOn() throws IOException {
     storeKeysForSeveralPages();
     serve(new ChangesResult.Gone());

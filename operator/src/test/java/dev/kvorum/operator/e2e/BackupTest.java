@@ -164,6 +164,8 @@ class BackupTest {
     List<String> acknowledged = writes.join();
     assertEquals(0, chaos.awaitEnd(duration), chaos::report);
     cluster.awaitSettled();
+    // The last restore may have left its keyspace behind. The next one then says how to drop it.
+    assertTrue(restore() || restore(), "a restore works again after the chaos");
 
     assertEquals(List.of(), missing(backedUp));
     List<String> lost = missing(acknowledged);

@@ -24,7 +24,7 @@ public record Exclusion(Fault fault, Enum<?> beside, String page, String reason)
               Fault.WIPED_DISK,
               Fault.IMPOSTOR,
               "operate/troubleshooting.md",
-              "If the third node is permanently lost meanwhile, no majority can admit them"));
+              "In two cases no majority can ever admit the suspended nodes"));
 
   /** Whether a node may lose its data for good beside these faults, in whatever way. */
   public static boolean allowsLostNode(Set<Fault> faults) {

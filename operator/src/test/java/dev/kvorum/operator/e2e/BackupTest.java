@@ -165,7 +165,8 @@ class BackupTest {
     assertEquals(0, chaos.awaitEnd(duration), chaos::report);
     cluster.awaitSettled();
     // The last restore may have left its keyspace behind. The next one then says how to drop it.
-    assertTrue(restore() || restore(), "a restore works again after the chaos");
+    boolean isRestoredAtOnce = restore();
+    assertTrue(isRestoredAtOnce || restore(), "a restore works again after the chaos");
 
     assertEquals(List.of(), missing(backedUp));
     List<String> lost = missing(acknowledged);

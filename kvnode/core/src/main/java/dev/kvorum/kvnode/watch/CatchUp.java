@@ -10,7 +10,6 @@ import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -104,7 +103,7 @@ final class CatchUp {
   private Optional<byte[]> resumesAt(ScanResult.Page page, int index) {
     if (keyspace.changes() == WatchedChanges.ALL) {
       byte[] key = page.rows().get(index).key();
-      return Optional.of(Arrays.copyOf(key, key.length + 1));
+      return Optional.of(KeyRange.successor(key));
     }
     return page.more().filter(_ -> index == page.rows().size() - 1).map(KeyRange::start);
   }

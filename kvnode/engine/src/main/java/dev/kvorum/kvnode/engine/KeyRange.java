@@ -19,6 +19,11 @@ public record KeyRange(byte[] start, byte[] end) {
     return new KeyRange(prefix, afterPrefix(prefix));
   }
 
+  /** The smallest possible key above this one: the key with a zero byte appended. */
+  public static byte[] successor(byte[] key) {
+    return Arrays.copyOf(key, key.length + 1);
+  }
+
   public boolean contains(byte[] key) {
     return Arrays.compareUnsigned(start, key) <= 0
         && (openEnded() || Arrays.compareUnsigned(key, end) < 0);

@@ -54,7 +54,7 @@ public record RegisterPage(KeyRange covered, List<Row> rows) {
     byte[] last = rows.getLast().key();
     return new RegisterPage(
         switch (direction) {
-          case FORWARD -> new KeyRange(range.start(), Arrays.copyOf(last, last.length + 1));
+          case FORWARD -> new KeyRange(range.start(), KeyRange.successor(last));
           case REVERSE -> new KeyRange(last, range.end());
         },
         rows);

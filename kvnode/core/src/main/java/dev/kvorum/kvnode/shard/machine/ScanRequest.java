@@ -80,7 +80,7 @@ public record ScanRequest(
   /** The part of the range that comes after a key in the scan's direction. */
   public KeyRange after(byte[] key) {
     return switch (direction) {
-      case FORWARD -> new KeyRange(Arrays.copyOf(key, key.length + 1), range.end());
+      case FORWARD -> new KeyRange(KeyRange.successor(key), range.end());
       case REVERSE -> new KeyRange(range.start(), key);
     };
   }

@@ -10,7 +10,6 @@ import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult.Row;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -49,8 +48,7 @@ final class PageBuilder {
     return last.map(
             key ->
                 switch (request.direction()) {
-                  case FORWARD ->
-                      new KeyRange(request.range().start(), Arrays.copyOf(key, key.length + 1));
+                  case FORWARD -> new KeyRange(request.range().start(), KeyRange.successor(key));
                   case REVERSE -> new KeyRange(key, request.range().end());
                 })
         .orElse(request.range());

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.engine.gaps;
 
+import dev.kvorum.kvnode.engine.KeyRange;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,11 +23,6 @@ record Gap(Bound start, Bound end, long rank) {
 
   record Bound(byte[] key, Origin origin) {}
 
-  /** The smallest key above this one. */
-  static byte[] after(byte[] key) {
-    return Arrays.copyOf(key, key.length + 1);
-  }
-
   static boolean isBelow(byte[] key, byte[] other) {
     return Arrays.compareUnsigned(key, other) < 0;
   }
@@ -34,7 +30,8 @@ record Gap(Bound start, Bound end, long rank) {
   /** What is left when a key within this gap is put. */
   List<Gap> without(byte[] key) {
     return Stream.of(
-            part(start, new Bound(key, Origin.PUT)), part(new Bound(after(key), Origin.PUT), end))
+            part(start, new Bound(key, Origin.PUT)),
+            part(new Bound(KeyRange.successor(key), Origin.PUT), end))
         .filter(part -> isBelow(part.start.key(), part.end.key()))
         .toList();
   }

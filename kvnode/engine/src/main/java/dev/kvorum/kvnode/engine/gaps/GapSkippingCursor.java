@@ -130,7 +130,7 @@ final class GapSkippingCursor extends LibraryCursor {
     Optional<byte[]> nextKey = next.map(KeyValue::key);
     byte[] start =
         (direction == Direction.FORWARD ? previousKey : nextKey)
-            .map(Gap::after)
+            .map(KeyRange::successor)
             .orElse(range.start());
     byte[] end = (direction == Direction.FORWARD ? nextKey : previousKey).orElse(range.end());
     if (Gap.isBelow(start, end)) {

@@ -71,7 +71,7 @@ final class LevelDbCursor extends LibraryCursor {
   /** Moves to the first entry that follows those of a key in the direction of the scan. */
   private void seekBehind(InternalIterator entries, byte[] key) {
     if (direction == Direction.FORWARD) {
-      entries.seek(before(Arrays.copyOf(key, key.length + 1)));
+      entries.seek(before(KeyRange.successor(key)));
     } else if (entries.seek(before(key))) {
       entries.prev();
     } else {

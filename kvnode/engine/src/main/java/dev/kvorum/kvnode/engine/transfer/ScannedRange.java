@@ -6,7 +6,6 @@ import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.View;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -33,15 +32,10 @@ record ScannedRange(List<KeyValue> found, Optional<byte[]> next, long readBytes)
         }
         bytes += pair.key().length + pair.value().length;
         if (bytes >= bytesMax) {
-          return new ScannedRange(found, Optional.of(successor(pair.key())), bytes);
+          return new ScannedRange(found, Optional.of(KeyRange.successor(pair.key())), bytes);
         }
       }
     }
     return new ScannedRange(found, Optional.empty(), bytes);
-  }
-
-  /** The smallest possible key above this one: the key with a zero byte appended. */
-  private static byte[] successor(byte[] key) {
-    return Arrays.copyOf(key, key.length + 1);
   }
 }

@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.engine.tree;
 import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
-import java.util.Arrays;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 
@@ -38,7 +37,7 @@ final class ForwardCursor implements Cursor {
     KeyValue pair = new KeyValue(here.keys()[position], here.values()[position]);
     position++;
     if (position == here.size()) {
-      go(root.atOrAfter(successor(pair.key())));
+      go(root.atOrAfter(KeyRange.successor(pair.key())));
     }
     return pair;
   }
@@ -49,10 +48,5 @@ final class ForwardCursor implements Cursor {
   private void go(Optional<TreePosition> spot) {
     leaf = spot.map(TreePosition::leaf);
     position = spot.map(TreePosition::position).orElse(0);
-  }
-
-  /** The smallest possible key above this one: the key with a zero byte appended. */
-  private static byte[] successor(byte[] key) {
-    return Arrays.copyOf(key, key.length + 1);
   }
 }

@@ -45,14 +45,11 @@ final class BatchBudget {
     meanValueBytes += (bytes - meanValueBytes) / READS_OF_MEAN;
   }
 
-  /** How many reads a batch may have, if their values are as large as the latest ones. */
-  int reads() {
-    return ANSWER_BYTES_MAX / (1 + meanValueBytes);
-  }
-
-  long units(long nowNanos) {
+  /** A batch of reads is also limited by its answer, with values as large as the latest ones. */
+  long unitsFor(Lane.Id lane, long nowNanos) {
     advanceTo(nowNanos);
-    return UNITS_MIN + unitsOfPeriod + unitsOfPeriodBefore;
+    long units = UNITS_MIN + unitsOfPeriod + unitsOfPeriodBefore;
+    return lane.hasWrites() ? units : Math.min(units, ANSWER_BYTES_MAX / (1 + meanValueBytes));
   }
 
   private void advanceTo(long nowNanos) {

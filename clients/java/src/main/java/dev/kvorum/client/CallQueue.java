@@ -108,10 +108,7 @@ final class CallQueue {
   /** The caller must {@link #finish} each call of the batch, and then {@link #end} it. */
   Optional<Batch> take() {
     for (Lane lane = due.poll(); lane != null; lane = due.poll()) {
-      long units = budget.units(nowNanos);
-      List<QueuedCall> calls =
-          lane.take(
-              lane.id.hasWrites() ? units : Math.min(units, budget.reads()), this::leavesAsDropped);
+      List<QueuedCall> calls = lane.take(budget.unitsFor(lane.id, nowNanos), this::leavesAsDropped);
       calls.forEach(waiting::remove);
       Optional<Batch> batch =
           calls.isEmpty() ? Optional.empty() : Optional.of(lane.begin(calls, nowNanos));

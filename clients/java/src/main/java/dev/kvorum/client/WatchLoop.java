@@ -4,6 +4,7 @@ import dev.kvorum.client.WatchRules.Position;
 import dev.kvorum.client.call.Backoff;
 import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.call.Holds;
+import dev.kvorum.client.call.Transport;
 import dev.kvorum.client.http.ServerEvents;
 import java.time.Duration;
 import java.util.Objects;
@@ -76,7 +77,7 @@ final class WatchLoop {
       var unused = closed.await(backoff.nextPauseNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw WatchStream.notDone(calls, new CallFailedException("the thread is interrupted"));
+      throw WatchStream.notDone(calls, new CallFailedException(Transport.INTERRUPTED));
     }
   }
 

@@ -20,7 +20,7 @@ import java.util.Optional;
 public final class DiskMembership {
 
   private static final String OUTDATED = "outdated";
-  private static final String REMOVED = "removed";
+  static final String REMOVED = "removed";
   private static final String GIVEN_UP = "given-up";
 
   private final Disk disk;

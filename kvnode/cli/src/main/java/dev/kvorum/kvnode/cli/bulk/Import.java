@@ -166,7 +166,7 @@ public final class Import implements Callable<Integer> {
   private void refuseMalformed(FileCheck check) {
     if (check.malformed() > 0 && rejectsFile.isEmpty()) {
       throw CommandFailedException.usage(
-          check.malformed() + " lines of " + file + " can't be written, so nothing was",
+          lineCount(check.malformed()) + " of " + file + " can't be written, so nothing was",
           check.reasons()
               + "With --rejects FILE they are collected there, and the others written.");
     }
@@ -209,18 +209,24 @@ public final class Import implements Callable<Integer> {
     String written =
         String.format(
             Locale.ROOT,
-            "%d lines written in %.1f s, %.0f/s",
-            result.written(),
+            "%s written in %.1f s, %.0f/s",
+            lineCount(result.written()),
             result.seconds(),
             result.written() / result.seconds());
-    return result.rejected() == 0
-        ? written
-        : written + "; " + result.rejected() + " others are in " + rejectsFile.orElseThrow();
+    if (result.rejected() == 0) {
+      return written;
+    }
+    String others = result.rejected() == 1 ? "1 other is" : result.rejected() + " others are";
+    return written + "; " + others + " in " + rejectsFile.orElseThrow();
+  }
+
+  private static String lineCount(long count) {
+    return count == 1 ? "1 line" : count + " lines";
   }
 
   private int show(FileCheck check) {
     String others = check.malformed() == 0 ? "" : ", " + check.malformed() + " can't:";
-    commandEnvironment.out().println(check.pairs() + " lines can be written" + others);
+    commandEnvironment.out().println(lineCount(check.pairs()) + " can be written" + others);
     commandEnvironment.out().print(check.reasons());
     check.firstPairs().stream()
         .map(pair -> "  " + shown(pair.key()) + " = " + shown(pair.value()))

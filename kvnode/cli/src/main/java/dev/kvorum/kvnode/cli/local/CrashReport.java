@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.local;
 
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.identity.NodeDisk;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -41,11 +42,16 @@ final class CrashReport {
       commandEnvironment.err().println("  The end of " + node.log() + ":");
       tail.forEach(line -> commandEnvironment.err().println("    " + line));
     }
-    commandEnvironment
-        .err()
-        .println(
-            "  Start it again: "
-                + PasteableCommands.local(commandEnvironment, "start " + number, clusterFolder));
+    commandEnvironment.err().println("  " + advice(node));
+  }
+
+  private String advice(ClusterFolder.NodeFolder node) {
+    if (NodeDisk.wasRemoved(node.directory())) {
+      return "The cluster has removed it for good. Add a new node: "
+          + PasteableCommands.local(commandEnvironment, "add", clusterFolder);
+    }
+    return "Start it again: "
+        + PasteableCommands.local(commandEnvironment, "start " + node.number(), clusterFolder);
   }
 
   private static String cause(int exitCode) {

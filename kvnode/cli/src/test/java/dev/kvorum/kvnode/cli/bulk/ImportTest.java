@@ -154,7 +154,7 @@ class ImportTest {
       Typed typed = at(store);
       String file = file("some.csv", "Key;Other;Value\na;x;1\n");
       assertEquals(0, typed.run("import", file, "--dry-run"));
-      assertEquals("1 lines can be written\n  a = 1\n", typed.out());
+      assertEquals("1 line can be written\n  a = 1\n", typed.out());
       assertTrue(typed.err().contains("separator ';'"), typed.err());
       assertEquals(List.of(), store.bodies);
     }

@@ -285,9 +285,13 @@ class LocalTest {
       format(data.resolve("node" + number));
       Files.createFile(data.resolve("node" + number).resolve("refuse"));
     }
+    Files.createFile(data.resolve("node2").resolve("removed"));
     Typed start = typed();
     assertEquals(3, start.run(start("--detach")));
     assertTrue(start.err().contains("node 1 has died (exit code 3)"), start.err());
+    assertTrue(start.err().contains("local start 1"), start.err());
+    assertFalse(start.err().contains("local start 2"), start.err());
+    assertTrue(start.err().contains("has removed it for good. Add a new node: "), start.err());
     assertTrue(start.err().contains("the disk is damaged"), start.err());
     assertTrue(start.err().contains("no node could be started"), start.err());
   }

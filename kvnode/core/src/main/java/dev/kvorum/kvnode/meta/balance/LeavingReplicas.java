@@ -37,7 +37,7 @@ final class LeavingReplicas {
               .isPresent();
       if (!isReplaced) {
         balancerContext.addBlocked(
-            "%s may have writes that nobody else has: start it, or give it up with kv nodes remove --lost"
+            "%s may have writes that nobody else has: start it if it can come back, or else remove it with kv nodes remove --lost"
                 .formatted(balancerContext.label(place.node())),
             shard);
       }

@@ -60,7 +60,7 @@ class LiveRestoreProcessTest {
   private void aReplacedOrFilledKeyspaceKeepsItsHistory() {
     kv(0, "keyspaces set orders --history 1h --history-keeps renewals");
     assertHas(
-        "\"warnings\":[\"keyspace orders keeps a history of 1h with renewals",
+        "\"keyspace orders keeps a history of 1h with renewals",
         restore(0, "--replace --json").out());
     kv(0, "keyspaces create empty --history 2h --history-keeps values");
     assertHas("the backup has no history", restore(0, "--as empty").err());

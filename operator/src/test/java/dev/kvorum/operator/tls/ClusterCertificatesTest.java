@@ -192,6 +192,22 @@ class ClusterCertificatesTest {
   }
 
   @Test
+  void formerCaOfAGivenSecretGoesAtOnceWithTheConfigMap() throws Exception {
+    client.resource(NodeStatefulSet.of(Samples.cluster(GIVEN), 3, new Quantity("1Gi"))).create();
+    for (int issuers = 1; issuers <= 2; issuers++) {
+      give();
+      presented = Set.of(certificate().getSerialNumber().toString(16));
+      usable(GIVEN, Duration.ZERO);
+      assertEquals(issuers, trusted().size());
+    }
+
+    deleteTrust();
+    usable(GIVEN, Duration.ZERO);
+
+    assertEquals(inSecret(), trusted());
+  }
+
+  @Test
   void secretsOfOthersAreNeverWritten() throws Exception {
     client.resource(OpenSsl.secret("shop", "kv-ca", Map.of("tls.crt", "theirs"))).create();
     String version = version("kv-ca");

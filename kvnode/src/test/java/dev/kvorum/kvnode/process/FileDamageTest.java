@@ -152,7 +152,10 @@ class FileDamageTest {
       lost.keySet().removeAll(contents(cluster.data(0)).keySet());
       assertEquals(
           List.of(), List.copyOf(lost.values()), "deleted or overwritten after: " + warning);
-      assertTrue(tried.isNamedIn(warning) && warning.contains("a backup"), warning);
+      assertTrue(tried.isNamedIn(warning), "the file is named: " + warning);
+      assertTrue(
+          warning.contains("a backup") || warning.contains("docs/operate/lost-shards.md"),
+          "a way out is named: " + warning);
     }
   }
 

@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.LogPosition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.NoSuchFileException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -150,10 +151,9 @@ public final class SnapshotFiles {
       reader.reportTo(progress);
       engine.restore(reader, reader.mark().position().index());
     } catch (IOException | UncheckedIOException e) {
+      String why = e instanceof NoSuchFileException ? "the file is gone" : e.getMessage();
       throw new EngineException(
-          EngineException.Reason.DAMAGED,
-          "%s can't be restored: %s".formatted(path(name), e.getMessage()),
-          e);
+          EngineException.Reason.DAMAGED, "%s can't be restored: %s".formatted(path(name), why), e);
     }
   }
 

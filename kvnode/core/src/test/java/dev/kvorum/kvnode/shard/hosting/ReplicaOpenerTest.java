@@ -122,7 +122,7 @@ class ReplicaOpenerTest {
     assertTrue(damaged.getMessage().contains("damaged"), damaged.getMessage());
     alone.disk.delete(path);
     var gone = assertThrows(EngineException.class, alone::open);
-    assertTrue(gone.getMessage().contains("can't be restored"), gone.getMessage());
+    assertTrue(gone.getMessage().endsWith("restored: the file is gone"), gone.getMessage());
   }
 
   @Test

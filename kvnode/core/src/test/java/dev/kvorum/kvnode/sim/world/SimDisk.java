@@ -2,8 +2,8 @@ package dev.kvorum.kvnode.sim.world;
 
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.log.DiskFile;
-import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -277,7 +277,7 @@ public final class SimDisk implements Disk {
   private SimFile.Content find(String path) throws IOException {
     SimFile.Content content = names.get(path);
     if (content == null) {
-      throw new FileNotFoundException(path);
+      throw new NoSuchFileException(path);
     }
     return content;
   }

@@ -27,7 +27,10 @@ final class RecoveryCommand {
 
   private final DirectedCluster cluster;
   private final List<PartitionLocks> saved = new ArrayList<>();
-  private boolean hasSeenLoss;
+
+  /** After a kill, the nodes that are left may have a map from before the fence. */
+  private long fencedAtVersion = Long.MAX_VALUE;
+
   private int calls;
 
   RecoveryCommand(DirectedCluster cluster) {
@@ -55,7 +58,9 @@ final class RecoveryCommand {
   }
 
   boolean isDone() {
-    return hasSeenLoss && cluster.map().fencedShardsOf(ClusterState.DEFAULT_KEYSPACE).isEmpty();
+    ClusterState map = cluster.map();
+    return map.version() >= fencedAtVersion
+        && map.fencedShardsOf(ClusterState.DEFAULT_KEYSPACE).isEmpty();
   }
 
   List<PartitionLocks> saved() {
@@ -87,7 +92,7 @@ final class RecoveryCommand {
     if (loss.isEmpty() || !steps.fence(loss.get(), this::isGone)) {
       return;
     }
-    hasSeenLoss = true;
+    fencedAtVersion = Math.min(fencedAtVersion, cluster.map().version());
     if (loss.get().shards().stream().allMatch(lost -> lost.phase() == ShardPhase.REPLACING)) {
       return;
     }

@@ -25,7 +25,7 @@ final class ManualReader {
   private static final Pattern ROLE_BINDING = Pattern.compile("create (rolebinding \\S+)");
   private static final Pattern FILE = Pattern.compile("-f (manifests/\\S+)");
   private static final Pattern OF_THE_CLUSTER =
-      Pattern.compile("(kv|service|statefulset|cluster:)[ /]\"?demo\\b");
+      Pattern.compile("(kv|service|statefulset|cluster:)[ /]\"?demo\\b|configmap demo-bootstrap");
 
   private static final String BACKUP_TARGET =
       "kubectl patch kv demo --type merge -p 'spec: {backup: {target: {url: s3://backups/demo}}}'";

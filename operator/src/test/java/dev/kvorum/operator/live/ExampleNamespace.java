@@ -65,9 +65,9 @@ final class ExampleNamespace implements AutoCloseable {
     return operator;
   }
 
-  /** Creates an object that is in no namespace, and deletes it in the end. */
+  /** Creates an object that is in no namespace, unless it exists, and deletes it in the end. */
   void createShared(String yaml) {
-    shared.add(client.resource(yaml).create());
+    shared.add(client.resource(yaml).serverSideApply());
   }
 
   @Override

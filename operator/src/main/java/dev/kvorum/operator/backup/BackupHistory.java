@@ -36,9 +36,9 @@ public record BackupHistory(BackupStatus before, Optional<CronJob> cronJob, Back
   public BackupStatus status(int keep, Optional<IncrementHistory> increments) {
     Optional<JobState.Complete> news = newlyVerified();
     Optional<Instant> verified = news.map(JobState.Complete::time).or(() -> lastVerified(before));
+    Optional<String> known = Optional.ofNullable(before.lastFailure());
     Optional<String> failure =
-        jobs.failureAfter(verified)
-            .or(() -> Optional.ofNullable(before.lastFailure()).filter(_ -> news.isEmpty()));
+        jobs.failureAfter(verified, known).or(() -> known.filter(_ -> news.isEmpty()));
     List<JobState.Complete> points =
         Stream.concat(news.stream(), increments.flatMap(IncrementHistory::newlyVerified).stream())
             .toList();

@@ -22,6 +22,8 @@ import java.util.stream.Stream;
  */
 public record BackupJobs(List<Run> runs, Optional<String> missedRun) {
 
+  private static final String ATTEMPTS_USED_UP = "BackoffLimitExceeded";
+
   /** A Job and its state. */
   public record Run(Job job, JobState state) {
 
@@ -29,11 +31,17 @@ public record BackupJobs(List<Run> runs, Optional<String> missedRun) {
       return job.getMetadata().getName();
     }
 
-    /** Why it has failed, or its last attempt. */
-    Optional<String> failure() {
+    /**
+     * Why it has failed, or its last attempt. Once its pods are deleted, a Job only says that its
+     * attempts are used up, so the cause that is known from its pods stays.
+     */
+    Optional<String> failure(Optional<String> known) {
+      String hasFailed = "Job %s has failed: ".formatted(name());
       return switch (state) {
         case JobState.Failed(String cause, _) ->
-            Optional.of("Job %s has failed: %s".formatted(name(), cause));
+            known
+                .filter(text -> text.startsWith(hasFailed) && cause.startsWith(ATTEMPTS_USED_UP))
+                .or(() -> Optional.of(hasFailed + cause));
         case JobState.Running(Optional<String> earlier, _) ->
             earlier.map(cause -> "Job %s tries again after a failure: %s".formatted(name(), cause));
         case JobState.Lost(String cause) ->
@@ -99,9 +107,13 @@ public record BackupJobs(List<Run> runs, Optional<String> missedRun) {
         .map(JobState.Complete.class::cast);
   }
 
-  /** The newest failure of a Job that began after the last success. */
-  Optional<String> failureAfter(Optional<Instant> success) {
-    return runsAfter(success).flatMap(run -> run.failure().stream()).findFirst();
+  /**
+   * The newest failure of a Job that began after the last success.
+   *
+   * @param known the failure in the previous status
+   */
+  Optional<String> failureAfter(Optional<Instant> success, Optional<String> known) {
+    return runsAfter(success).flatMap(run -> run.failure(known).stream()).findFirst();
   }
 
   /** When the first Job began that follows the last success, and has not completed. */

@@ -58,11 +58,12 @@ public record IncrementHistory(
   BackupStatus.Increments status() {
     Optional<JobState.Complete> news = newlyVerified();
     Optional<Instant> verified = news.map(JobState.Complete::time).or(() -> lastVerified(before));
+    Optional<String> known = before.map(BackupStatus.Increments::lastFailure);
     Optional<String> failure =
         jobs.obstacle()
-            .or(() -> jobs.failureAfter(verified))
+            .or(() -> jobs.failureAfter(verified, known))
             .or(() -> jobs.missedRun().map(why -> "a scheduled increment has not started: " + why))
-            .or(() -> before.map(BackupStatus.Increments::lastFailure).filter(_ -> news.isEmpty()));
+            .or(() -> known.filter(_ -> news.isEmpty()));
     return new BackupStatus.Increments(
         dueTime(verified).orElse(null),
         verified.map(Instant::toString).orElse(null),

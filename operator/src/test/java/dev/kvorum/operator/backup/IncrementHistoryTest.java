@@ -75,6 +75,31 @@ class IncrementHistoryTest {
     assertNull(seen.warning());
   }
 
+  @Test
+  void theCauseOfAFailureOutlivesThePodsOfItsJob() {
+    String usedUp = "BackoffLimitExceeded: Job has reached the specified backoff limit";
+    BackupStatus seen = BackupStatus.enabledAt(time("00:00"));
+    seen = after(seen, failed("a", "no bucket"), failed("i", "no key"));
+    seen = after(seen, failed("a", usedUp), failed("i", usedUp));
+    assertEquals("Job a has failed: no bucket", seen.lastFailure());
+    assertEquals("Job i has failed: no key", seen.increments().lastFailure());
+
+    seen = after(seen, failed("b", usedUp), failed("i", "DeadlineExceeded: too long"));
+    assertEquals("Job b has failed: " + usedUp, seen.lastFailure());
+    assertEquals("Job i has failed: DeadlineExceeded: too long", seen.increments().lastFailure());
+  }
+
+  private static BackupJobs.Run failed(String name, String cause) {
+    return new BackupJobs.Run(
+        new JobBuilder()
+            .withNewMetadata()
+            .withName(name)
+            .withCreationTimestamp(time("00:01"))
+            .endMetadata()
+            .build(),
+        new JobState.Failed(cause, Set.of()));
+  }
+
   private BackupStatus after(BackupStatus before, BackupJobs.Run backup, BackupJobs.Run increment) {
     status = Optional.ofNullable(before.increments());
     return new BackupHistory(

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.peer.PeerRefusal;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.sim.tests.DirectedCluster;
 import java.util.ArrayList;
@@ -47,6 +48,19 @@ class SimNetworkTest {
     cluster.pass(1);
 
     assertEquals(List.of(new PeerResponse.NotTaken("no lane is open")), responses);
+  }
+
+  /** Otherwise the node never greets the real one again, and ignores its refusals for ever. */
+  @Test
+  void aNodeThatAnImpostorRefusesHasNoConnectionToThatAddress() {
+    SimNode node = cluster.leader();
+    SimNode other = cluster.others(node).getFirst();
+    assertTrue(node.isConnectedWith(other));
+
+    cluster.network().impersonate(other, new PeerRefusal(PeerRefusal.Reason.REMOVED, "gone"));
+    cluster.pass(1_000);
+
+    assertFalse(node.isConnectedWith(other));
   }
 
   @Test

@@ -496,8 +496,9 @@ public final class SimNode {
     state = State.OUTSIDE;
   }
 
-  /** An impostor at another node's address refuses this one. */
+  /** An impostor at another node's address refuses this one, which has no connection there. */
   public void refusedAt(SimNode other, PeerRefusal peerRefusal) {
+    process.ifPresent(running -> running.connections().broke(other.id()));
     process
         .filter(running -> !running.isSuspended())
         .ifPresent(running -> running.admission().refusedAt(other.id(), peerRefusal));

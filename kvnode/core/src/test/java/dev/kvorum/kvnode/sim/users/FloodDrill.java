@@ -20,7 +20,16 @@ record FloodDrill(SimContext context, List<SimNode> nodes, TwoUsers users) {
 
   private static final long TIMEOUT_NANOS = 60 * SECOND;
 
+  /**
+   * Until the next report, a node assumes that the others have grown as it has, even if it has just
+   * received the records of a whole replica. It may refuse any user's records meanwhile.
+   */
+  private static final long REPORT_NANOS_MAX = SECOND;
+
   void judge(SimNode node, Load load) {
+    if (load == Load.RECORDED_WRITES) {
+      context.events().runUntil(context.now() + REPORT_NANOS_MAX);
+    }
     long waitsBefore = heavyWaits();
     List<LightClient> clients =
         List.of(users.lightClient(node, load), users.lightClient(node, users.someLoad()));

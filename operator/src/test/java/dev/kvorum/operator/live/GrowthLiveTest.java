@@ -2,6 +2,7 @@ package dev.kvorum.operator.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.fasterxml.jackson.core.util.InternCache;
 import dev.kvorum.client.HeapHistogram;
 import dev.kvorum.operator.model.ObjectNames;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -61,14 +62,14 @@ class GrowthLiveTest {
     try (LiveOperator operator = cluster.startOperator()) {
       cluster.awaitDesiredState();
       comeAndGo(cluster);
-      HeapHistogram young = heapAtRest(cluster);
+      HeapHistogram young = heapAtRest(cluster, operator);
 
       for (int round = 0; round < 10; round++) {
         comeAndGo(cluster);
       }
 
       long leak = 8 * CYCLES;
-      Map<String, Long> grown = heapAtRest(cluster).grownSince(young, leak);
+      Map<String, Long> grown = heapAtRest(cluster, operator).grownSince(young, leak);
       grown
           .entrySet()
           .removeIf(
@@ -108,7 +109,8 @@ class GrowthLiveTest {
     }
   }
 
-  private static HeapHistogram heapAtRest(LiveCluster cluster) throws Exception {
+  private static HeapHistogram heapAtRest(LiveCluster cluster, LiveOperator operator)
+      throws Exception {
     // The operator's caches rightly have the objects that Kubernetes still has.
     var claims =
         cluster
@@ -130,7 +132,10 @@ class GrowthLiveTest {
     List<HeapHistogram> samples = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       cluster.awaitReconciliation();
+      Eventually.that(
+          "the reconciliation has ended", () -> !operator.isReconciling(), cluster::status);
       cluster.nodes().forgetChanges();
+      InternCache.instance.clear(); // the JSON parser's cache of names, which it empties when full
       samples.add(HeapHistogram.take());
     }
     return Collections.min(samples, Comparator.comparingLong(HeapHistogram::objects));

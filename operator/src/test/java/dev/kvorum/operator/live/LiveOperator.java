@@ -10,6 +10,8 @@ import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.http.Interceptor;
 import io.javaoperatorsdk.operator.Operator;
+import io.javaoperatorsdk.operator.processing.Controller;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -41,6 +43,7 @@ final class LiveOperator implements AutoCloseable {
   /** The resource is gone, or was changed meanwhile. */
   private static final Set<Integer> OVERTAKEN = Set.of(404, 409);
 
+  private final String namespace;
   private final FlakyConnection flakyConnection;
   private final KubernetesClient client;
   private final Operator operator;
@@ -59,6 +62,7 @@ final class LiveOperator implements AutoCloseable {
   /** Starts an operator that loses all connections after this many changes. */
   LiveOperator(K3s.Server server, String namespace, FakeKubelet kubelet, int changes)
       throws IOException {
+    this.namespace = namespace;
     this.kubelet = kubelet;
     this.changesLeft = new AtomicInteger(changes);
     this.flakyConnection = server.wire();
@@ -99,6 +103,14 @@ final class LiveOperator implements AutoCloseable {
   /** The code and the request of each. */
   List<String> refusedStatuses() {
     return List.copyOf(refusedStatuses);
+  }
+
+  /** Whether a reconciliation of the {@link LiveCluster} is running. */
+  boolean isReconciling() {
+    var controller = (Controller<?>) operator.getRegisteredController("kvcluster").orElseThrow();
+    return controller
+        .getEventProcessor()
+        .isUnderProcessing(new ResourceID(LiveCluster.NAME, namespace));
   }
 
   boolean isHealthy() {

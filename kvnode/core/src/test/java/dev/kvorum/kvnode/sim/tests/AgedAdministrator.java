@@ -110,6 +110,15 @@ record AgedAdministrator(DirectedCluster cluster, SplittableRandom random) {
     };
   }
 
+  boolean hasUndecidedOutage() {
+    return cluster.nodes().stream()
+        .flatMap(node -> node.replicas().stream())
+        .filter(RaftReplica::leads)
+        .flatMap(leader -> leader.machine().keyValues().stream())
+        .flatMap(keys -> keys.time().gaps().stream())
+        .anyMatch(gap -> gap.phase() == TimeGap.Phase.UNDECIDED);
+  }
+
   /** Repeats the decision until no shard has a gap any more. */
   void decide(TimeCommand.Decision decision) {
     for (ShardDescriptor shard : cluster.shards()) {

@@ -232,6 +232,8 @@ public final class AgedRun {
     useDates();
     mayBeginOperation();
     machines.correctDates();
+    // A shard without deadlines logs no time, so it adds its idle days to the outage.
+    needsDecision |= administrator.hasUndecidedOutage();
   }
 
   /** In half of the cases the dates stay wrong during the next episodes. */

@@ -45,7 +45,7 @@ final class LeaderSearch {
     List<ShardDescriptor> missing = shards;
     for (int round = 0; round < ROUNDS && !missing.isEmpty(); round++) {
       if (round > 1) {
-        node.clock().parkNanos(this, PAUSE_NANOS);
+        node.clock().sleepNanos(this, PAUSE_NANOS);
       }
       List<CutRequestSender.Call> asked = new ArrayList<>();
       for (ShardDescriptor shard : missing) {

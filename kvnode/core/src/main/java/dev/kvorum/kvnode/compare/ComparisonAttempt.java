@@ -96,7 +96,7 @@ final class ComparisonAttempt {
 
   /** Returns false if a voter has no view at this index: the page is then compared at another. */
   private boolean comparePage(long index) {
-    clock.parkNanos(this, throttle.restNanos(clock.nanos()));
+    clock.sleepNanos(this, throttle.restNanos(clock.nanos()));
     Optional<Map<Placement, Page>> found = read(index, Page.class);
     if (found.isEmpty()) {
       return false;
@@ -163,7 +163,7 @@ final class ComparisonAttempt {
     if (clock.nanos() - progressNanos >= PATIENCE_NANOS) {
       throw new ComparisonFailedException(why);
     }
-    clock.parkNanos(this, PAUSE_NANOS);
+    clock.sleepNanos(this, PAUSE_NANOS);
   }
 
   private void checkWanted() {

@@ -27,6 +27,9 @@ public final class SimClock implements Clock {
    */
   private static final double DRIFT_MAX = 0.045;
 
+  /** Far more than a simulated node has threads. */
+  private static final int PARKS_AT_ONCE_MAX = 100_000;
+
   /** With a user's name, this counts how often that user's threads have waited in a pool. */
   public static final String WAITS_OF = "waits in pools: ";
 
@@ -38,6 +41,8 @@ public final class SimClock implements Clock {
   private final BiConsumer<Long, Runnable> timer;
   private long wallOffsetMillis;
   private long pausedNanos;
+  private long parkedAt;
+  private int parksAtOnce;
 
   /**
    * @param timer runs a task after some true time
@@ -72,12 +77,22 @@ public final class SimClock implements Clock {
     Thread waiting = Thread.currentThread();
     SimFailure.check(waiting.isVirtual(), "the simulation's own thread waits for nothing", blocker);
     if (nanos > 0) {
+      countPark(blocker);
       if (blocker.getClass().getNestHost() == FairPool.class) {
         totals.count(WAITS_OF + Requester.current().tenant().user());
       }
       timer.accept(trueNanosAtMost(nanos), () -> LockSupport.unpark(waiting));
       LockSupport.park(blocker);
     }
+  }
+
+  /** A thread whose pauses all end at once would spin in a real node, and for ever in this one. */
+  private void countPark(Object blocker) {
+    long now = trueNanos.getAsLong();
+    parksAtOnce = now == parkedAt ? parksAtOnce + 1 : 1;
+    parkedAt = now;
+    SimFailure.check(
+        parksAtOnce <= PARKS_AT_ONCE_MAX, "time passes while a thread pauses", blocker);
   }
 
   long wallOffsetMillis() {

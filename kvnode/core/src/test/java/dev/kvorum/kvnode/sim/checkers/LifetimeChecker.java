@@ -77,6 +77,8 @@ public final class LifetimeChecker {
   private final Map<String, Life> lives = new HashMap<>();
   private final Map<Long, Integer> leadersByShard = new HashMap<>();
   private long updatedAt;
+  private long idleMillis;
+  private long idleUntil;
 
   /** Reads that began earlier may find keys after their latest end. */
   private long punctualFrom;
@@ -151,7 +153,9 @@ public final class LifetimeChecker {
   }
 
   /** Running nodes take skipped time for a pause, and remove its expired keys only now. */
-  public void wasIdle() {
+  public void wasIdle(long millis) {
+    idleMillis = millis;
+    idleUntil = now();
     punctualFrom = now() + TOLERANCE_MILLIS;
     lives.values().forEach(life -> life.widen(0, INTERRUPTION_MILLIS));
   }
@@ -209,7 +213,7 @@ public final class LifetimeChecker {
     int leaders = context.history().group(shard.id()).leaders();
     int newLeaders = leaders - leadersByShard.getOrDefault(shard.id(), 0);
     leadersByShard.put(shard.id(), leaders);
-    long perLeader = INTERRUPTION_MILLIS + (isBelowLevel6() ? UNLOGGED_MILLIS_MAX : 0);
+    long perLeader = INTERRUPTION_MILLIS + (isBelowLevel6() ? unloggedMillisMax() : 0);
     List<Long> merges =
         map.merges()
             .filter(merge -> merge.shardsIn(map).contains(shard.id()))
@@ -223,6 +227,11 @@ public final class LifetimeChecker {
         }
       }
     }
+  }
+
+  /** A leader whose handover is under way when time is skipped logs none of that time. */
+  private long unloggedMillisMax() {
+    return UNLOGGED_MILLIS_MAX + (now() - idleUntil <= TOLERANCE_MILLIS ? idleMillis : 0);
   }
 
   private boolean isBelowLevel6() {

@@ -168,7 +168,7 @@ public final class AgedRun {
   private void idle(long millis) {
     administrator.awaitRest();
     context.events().skip(millis * MILLI);
-    lifetimes.wasIdle();
+    lifetimes.wasIdle(millis);
     cluster.pass(2_000); // for the work that the nodes would have done meanwhile
   }
 

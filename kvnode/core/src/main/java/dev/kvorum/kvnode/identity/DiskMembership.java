@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.identity;
 
+import dev.kvorum.kvnode.log.DataDirectory;
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.log.DiskFile;
 import dev.kvorum.kvnode.log.NodeIdentity;
@@ -20,7 +21,7 @@ import java.util.Optional;
 public final class DiskMembership {
 
   private static final String OUTDATED = "outdated";
-  static final String REMOVED = "removed";
+  static final String REMOVED = DataDirectory.REMOVED;
   private static final String GIVEN_UP = "given-up";
 
   private final Disk disk;

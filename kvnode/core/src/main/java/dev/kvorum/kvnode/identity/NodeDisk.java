@@ -58,11 +58,6 @@ public final class NodeDisk implements AutoCloseable {
     }
   }
 
-  /** Whether the data directory is that of a removed node. It needn't be open. */
-  public static boolean wasRemoved(Path data) {
-    return Files.exists(data.resolve(DiskMembership.REMOVED));
-  }
-
   /** Sets the data of a removed node aside if a new one is to join here. */
   private static DataDirectory withoutRemoved(DataDirectory directory, NodeConfig config)
       throws IOException {

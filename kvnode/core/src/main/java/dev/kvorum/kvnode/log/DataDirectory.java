@@ -30,6 +30,9 @@ public final class DataDirectory implements Closeable {
   /** The history of the disk's repairs, which a new node on it takes over. */
   public static final String REPAIRS = "repairs.json";
 
+  /** The file that marks the directory of a node that its cluster has removed. */
+  public static final String REMOVED = "removed";
+
   /**
    * What a new node takes over. The last two are those of {@code kv local}, for the same process.
    */

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.local;
 
+import dev.kvorum.kvnode.log.DataDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
@@ -44,6 +45,10 @@ record ClusterFolder(Path data) {
 
     PidFile pidFile() {
       return new PidFile(directory.resolve("pid"));
+    }
+
+    boolean wasRemoved() {
+      return Files.exists(directory.resolve(DataDirectory.REMOVED));
     }
 
     Path log() {

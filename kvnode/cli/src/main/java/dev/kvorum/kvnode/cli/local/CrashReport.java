@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.cli.local;
 
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.identity.NodeDisk;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +45,7 @@ final class CrashReport {
   }
 
   private String advice(ClusterFolder.NodeFolder node) {
-    if (NodeDisk.wasRemoved(node.directory())) {
+    if (node.wasRemoved()) {
       return "The cluster has removed it for good. Add a new node: "
           + PasteableCommands.local(commandEnvironment, "add", clusterFolder);
     }

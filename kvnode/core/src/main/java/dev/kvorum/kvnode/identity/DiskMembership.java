@@ -21,7 +21,6 @@ import java.util.Optional;
 public final class DiskMembership {
 
   private static final String OUTDATED = "outdated";
-  static final String REMOVED = DataDirectory.REMOVED;
   private static final String GIVEN_UP = "given-up";
 
   private final Disk disk;
@@ -125,7 +124,7 @@ public final class DiskMembership {
 
   /** Marks the node as removed from the cluster for good. Durable when it returns. */
   public void markRemoved() throws IOException {
-    mark(REMOVED);
+    mark(DataDirectory.REMOVED);
   }
 
   /** Whether another node has refused this one as an old copy, which is not proven yet. */
@@ -145,7 +144,7 @@ public final class DiskMembership {
 
   /** Whether the disk belongs to a removed node, whose id must not be used again. */
   public static boolean wasRemoved(Disk disk) throws IOException {
-    return disk.exists(REMOVED);
+    return disk.exists(DataDirectory.REMOVED);
   }
 
   private void mark(String name) throws IOException {

@@ -6,9 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.PeerResponseHandler;
-import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.PendingRequest;
-import dev.kvorum.kvnode.raft.Message;
+import dev.kvorum.kvnode.peer.RequestOnlyPeers;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.DeadlineWatch;
 import dev.kvorum.kvnode.shard.route.NodeContext;
@@ -43,13 +42,7 @@ class ComparisonAttemptTest {
     assertTrue(took.toMillis() >= 18 * 20, "18 pauses have taken " + took);
   }
 
-  private final class NoLeaders implements Peers {
-    @Override
-    public void send(long node, Message message) {}
-
-    @Override
-    public void pulse(long node) {}
-
+  private final class NoLeaders implements RequestOnlyPeers {
     @Override
     public PendingRequest request(long node, byte[] payload, PeerResponseHandler handler) {
       requests++;

@@ -14,9 +14,8 @@ import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.meta.balance.BalancerStep;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
 import dev.kvorum.kvnode.peer.PeerResponseHandler;
-import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.PendingRequest;
-import dev.kvorum.kvnode.raft.Message;
+import dev.kvorum.kvnode.peer.RequestOnlyPeers;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import java.util.ArrayList;
@@ -78,13 +77,7 @@ class LeadershipTransfersTest {
     return Map.of(SHARD, new ShardSeen(node, 1, Map.of(), OptionalLong.empty()));
   }
 
-  private final class Asked implements Peers {
-
-    @Override
-    public void send(long node, Message message) {}
-
-    @Override
-    public void pulse(long node) {}
+  private final class Asked implements RequestOnlyPeers {
 
     @Override
     public PendingRequest request(long node, byte[] payload, PeerResponseHandler handler) {

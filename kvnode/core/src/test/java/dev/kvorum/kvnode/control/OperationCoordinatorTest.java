@@ -25,10 +25,9 @@ import dev.kvorum.kvnode.meta.StepCompleted;
 import dev.kvorum.kvnode.meta.balance.BalancerLimits;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.PeerResponseHandler;
-import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.PendingRequest;
+import dev.kvorum.kvnode.peer.RequestOnlyPeers;
 import dev.kvorum.kvnode.peer.RoundTrips;
-import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.raft.StartOptions;
 import dev.kvorum.kvnode.shard.hosting.ReplicaOpener;
@@ -100,13 +99,7 @@ class OperationCoordinatorTest {
   }
 
   /** Every other node answers at once that it has no replicas. */
-  private static final class Answering implements Peers {
-    @Override
-    public void send(long node, Message message) {}
-
-    @Override
-    public void pulse(long node) {}
-
+  private static final class Answering implements RequestOnlyPeers {
     @Override
     public PendingRequest request(long node, byte[] payload, PeerResponseHandler handler) {
       var report =

@@ -2,9 +2,8 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.PeerResponseHandler;
-import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.PendingRequest;
-import dev.kvorum.kvnode.raft.Message;
+import dev.kvorum.kvnode.peer.RequestOnlyPeers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -14,7 +13,7 @@ import java.util.function.BiFunction;
  * Answers each request at once as the script says; {@link #SILENCE} answers only when the request
  * is cancelled.
  */
-final class FakePeers implements Peers {
+final class FakePeers implements RequestOnlyPeers {
 
   static final PeerResponse SILENCE = new PeerResponse.Lost("said by nobody");
 
@@ -22,12 +21,6 @@ final class FakePeers implements Peers {
   final List<Long> shardsAsked = Collections.synchronizedList(new ArrayList<>());
   BiFunction<Long, ForwardedRequest, PeerResponse> script =
       (_, _) -> new PeerResponse.NotTaken("nobody is there");
-
-  @Override
-  public void send(long node, Message message) {}
-
-  @Override
-  public void pulse(long node) {}
 
   @Override
   public PendingRequest request(long node, byte[] payload, PeerResponseHandler handler) {

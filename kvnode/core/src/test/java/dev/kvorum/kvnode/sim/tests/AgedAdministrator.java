@@ -115,8 +115,11 @@ record AgedAdministrator(DirectedCluster cluster, SplittableRandom random) {
         .flatMap(node -> node.replicas().stream())
         .filter(RaftReplica::leads)
         .flatMap(leader -> leader.machine().keyValues().stream())
-        .flatMap(keys -> keys.time().gaps().stream())
-        .anyMatch(gap -> gap.phase() == TimeGap.Phase.UNDECIDED);
+        .anyMatch(keys -> needDecision(keys.time().gaps()));
+  }
+
+  private static boolean needDecision(List<TimeGap> gaps) {
+    return gaps.stream().anyMatch(gap -> gap.phase() == TimeGap.Phase.UNDECIDED);
   }
 
   /** Repeats the decision until no shard has a gap any more. */
@@ -128,7 +131,7 @@ record AgedAdministrator(DirectedCluster cluster, SplittableRandom random) {
             SimNode node = cluster.leaderOf(shard.id());
             RaftReplica leader = node.replica(shard.id()).orElseThrow();
             List<TimeGap> gaps = leader.machine().keyValues().orElseThrow().time().gaps();
-            if (gaps.stream().anyMatch(gap -> gap.phase() == TimeGap.Phase.UNDECIDED)) {
+            if (needDecision(gaps)) {
               cluster.totals().count("decisions to " + decision);
               leader.offer(
                   new PendingWrite(

@@ -31,7 +31,7 @@ Examples:
 USAGE
 }
 
-default_image=docker.io/kvorum/backup:0.6.0
+default_image=docker.io/kvorum/backup:0.7.0
 listing_seconds_max=600
 listing_pod='' may_lack_pod=''
 

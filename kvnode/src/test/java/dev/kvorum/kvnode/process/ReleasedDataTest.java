@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -73,7 +74,11 @@ class ReleasedDataTest {
         "carts",
         "restored",
         "feed"),
-    FIFTH("5ad8f53f", 5, FOURTH.backedUp.toArray(String[]::new));
+    FIFTH("5ad8f53f", 5, FOURTH.backedUp.toArray(String[]::new)),
+    SIXTH(
+        "a8b12581",
+        6,
+        Stream.concat(FIFTH.backedUp.stream(), Stream.of("merged")).toArray(String[]::new));
 
     final String data;
     final int level;

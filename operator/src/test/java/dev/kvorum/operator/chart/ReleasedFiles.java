@@ -13,7 +13,7 @@ public record ReleasedFiles(String commit) {
   /** 0.2.0, whose chart and samples had a CronJob of their own. */
   public static final ReleasedFiles SECOND = new ReleasedFiles("1c60a9d5");
 
-  public static final ReleasedFiles LAST = new ReleasedFiles("5ad8f53f");
+  public static final ReleasedFiles LAST = new ReleasedFiles("a8b12581");
 
   /** Writes {@code helm} and {@code manifests} into the folder, and returns it. */
   public Path extract(Path folder) throws IOException, InterruptedException {

@@ -180,7 +180,7 @@ public final class FeatureLevel {
   public static final int NAMED_LIMITS = 6;
 
   /** The newest one that this build knows. */
-  public static final int NEWEST = 6;
+  public static final int NEWEST = 7;
 
   private FeatureLevel() {}
 
@@ -193,6 +193,7 @@ public final class FeatureLevel {
       case 4 -> "0.4.0";
       case 5 -> "0.5.0";
       case 6 -> "0.6.0";
+      case 7 -> "0.7.0";
       default -> "a later version";
     };
   }

@@ -103,9 +103,9 @@ class ClusterOverHttpTest {
   void anUpgradeIsFinishedOnceNoNodeIsOld() throws IOException {
     cluster.levels.old.add(FakeCluster.LAST);
     assertEquals(
-        "{\"level\":1,\"newestLevel\":6,\"nodes\":[{\"id\":\"7\",\"ordinal\":0,\"level\":6},"
-            + "{\"id\":\"17446744073709551615\",\"ordinal\":1,\"level\":6},"
-            + "{\"id\":\"101\",\"ordinal\":2,\"level\":6},{\"id\":\"102\",\"ordinal\":3,\"level\":1}],\"obstacle\":\"node"
+        "{\"level\":1,\"newestLevel\":7,\"nodes\":[{\"id\":\"7\",\"ordinal\":0,\"level\":7},"
+            + "{\"id\":\"17446744073709551615\",\"ordinal\":1,\"level\":7},"
+            + "{\"id\":\"101\",\"ordinal\":2,\"level\":7},{\"id\":\"102\",\"ordinal\":3,\"level\":1}],\"obstacle\":\"node"
             + " 3 is old\"}\n",
         answered(200, servers.admin("GET /admin/upgrade")));
     problem(409, "Node 3 is old", servers.admin("POST /admin/upgrade"));
@@ -113,8 +113,8 @@ class ClusterOverHttpTest {
     cluster.levels.old.clear();
     for (int i = 0; i < 2; i++) {
       String finished = answered(200, servers.admin("POST /admin/upgrade"));
-      assertTrue(finished.startsWith("{\"level\":6,"), finished);
-      assertEquals(6, cluster.state().level());
+      assertTrue(finished.startsWith("{\"level\":7,"), finished);
+      assertEquals(7, cluster.state().level());
     }
   }
 

@@ -486,7 +486,7 @@ public final class Nemesis {
     nextImpostor = context.now() + nanos + 3 * SECOND;
     nodes.stream()
         .filter(other -> other != victim)
-        .forEach(other -> other.receiveForgedHello(victim));
+        .forEach(other -> other.peerPort().receiveForgedHello(victim));
     network.impersonate(victim, random.nextBoolean() ? OLD_COPY : REMOVED);
     later(nanos, () -> network.unmask(victim));
     return true;

@@ -319,7 +319,7 @@ class IdentityRulesTest {
   private static void killSuspended(DirectedCluster cluster, SimNode node) {
     cluster.isolate(node);
     SimNode other = cluster.others(node).getFirst();
-    node.refusedAt(other, new PeerRefusal(PeerRefusal.Reason.OLD_BOOT, "a copy"));
+    node.peerPort().refusedAt(other, new PeerRefusal(PeerRefusal.Reason.OLD_BOOT, "a copy"));
     cluster.until("its disk knows that it is suspended", () -> !marks(node).isEmpty());
     cluster.kill(node);
     cluster.rejoin(node);
@@ -353,7 +353,7 @@ class IdentityRulesTest {
   void rule3_aStrangerThatShowsAHugeBootLocksNobodyOut() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
       SimNode node = cluster.others(cluster.leader()).getFirst();
-      cluster.others(node).forEach(other -> other.receiveForgedHello(node));
+      cluster.others(node).forEach(other -> other.peerPort().receiveForgedHello(node));
       cluster.kill(node);
       cluster.boot(node);
       cluster.write(put("k", "v"));

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 
 /**
  * A node's clock. It starts at a random value at each boot, runs a little too fast or too slow, and
- * its date may jump.
+ * its date may jump. It stands still while the machine sleeps.
  */
 public final class SimClock implements Clock {
 
@@ -41,6 +41,9 @@ public final class SimClock implements Clock {
   private final BiConsumer<Long, Runnable> timer;
   private long wallOffsetMillis;
   private long pausedNanos;
+  private long stoppedUntil;
+  private long stoppedNanos;
+  private long sleptNanos;
   private long parkedAt;
   private int parksAtOnce;
 
@@ -64,7 +67,13 @@ public final class SimClock implements Clock {
 
   @Override
   public long nanos() {
-    return origin + (long) ((trueNanos.getAsLong() - bootedAt) * rate);
+    long ranNanos = Math.max(trueNanos.getAsLong(), stoppedUntil) - stoppedNanos - bootedAt;
+    return origin + (long) (ranNanos * rate);
+  }
+
+  /** The sum of all sleeps, by which a clock that includes sleep is ahead of {@link #nanos}. */
+  public long sleptNanos() {
+    return sleptNanos;
   }
 
   @Override
@@ -81,9 +90,25 @@ public final class SimClock implements Clock {
       if (blocker.getClass().getNestHost() == FairPool.class) {
         totals.count(WAITS_OF + Requester.current().tenant().user());
       }
-      timer.accept(trueNanosAtMost(nanos), () -> LockSupport.unpark(waiting));
+      unparkAfter(trueNanosAtMost(nanos), waiting);
       LockSupport.park(blocker);
     }
+  }
+
+  /** The time for which the clock stands still doesn't count. */
+  private void unparkAfter(long nanos, Thread waiting) {
+    long stoppedBefore = stoppedNanos;
+    long due = trueNanos.getAsLong() + nanos;
+    timer.accept(
+        nanos,
+        () -> {
+          long left = due + stoppedNanos - stoppedBefore - trueNanos.getAsLong();
+          if (left > 0) {
+            unparkAfter(left, waiting);
+          } else {
+            LockSupport.unpark(waiting);
+          }
+        });
   }
 
   /** A thread whose pauses all end at once would spin in a real node, and for ever in this one. */
@@ -102,6 +127,24 @@ public final class SimClock implements Clock {
   /** The process is stopped for so much longer. */
   void paused(long nanos) {
     pausedNanos += (long) (nanos * rate);
+  }
+
+  /** The monotonic clock stands still until then, while the date goes on. */
+  void sleepUntil(long time) {
+    sleptNanos += stopUntil(time);
+  }
+
+  /** The date stands still too, and is behind from then on. */
+  void stopWithDateUntil(long time) {
+    wallOffsetMillis -= stopUntil(time) / MILLI;
+  }
+
+  /** Returns for how much longer the clock stands still. */
+  private long stopUntil(long time) {
+    long added = Math.max(0, time - Math.max(stoppedUntil, trueNanos.getAsLong()));
+    stoppedNanos += added;
+    stoppedUntil = Math.max(stoppedUntil, time);
+    return added;
   }
 
   long pausedNanos() {

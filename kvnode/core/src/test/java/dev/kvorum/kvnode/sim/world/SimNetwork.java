@@ -218,10 +218,10 @@ public final class SimNetwork {
   private boolean connects(SimNode from, SimNode to) {
     PeerRefusal peerRefusal = impostors.get(to.ordinal());
     if (peerRefusal != null) {
-      from.refusedAt(to, peerRefusal);
+      from.peerPort().refusedAt(to, peerRefusal);
       return false;
     }
-    return from.connectsTo(to);
+    return from.peerPort().connectsTo(to);
   }
 
   /** Asks the node at an address whether it would admit this node. */
@@ -250,7 +250,7 @@ public final class SimNetwork {
             arrival(there),
             () -> {
               if (impostor == null) {
-                to.checkAdmission(from, reply);
+                to.peerPort().checkAdmission(from, reply);
               } else {
                 reply.accept(Optional.of(impostor));
               }
@@ -263,7 +263,7 @@ public final class SimNetwork {
       if (random.nextInt(4) > 0) {
         long delay =
             random.nextInt(3) == 0 ? random.nextLong(500 * MILLI) : random.nextLong(5 * MILLI);
-        context.events().after(delay, () -> ends[0].disconnected(ends[1]));
+        context.events().after(delay, () -> ends[0].peerPort().disconnected(ends[1]));
       }
     }
   }
@@ -353,16 +353,17 @@ public final class SimNetwork {
         .at(
             arrival(there),
             () ->
-                to.receiveJoinRequest(
-                    from,
-                    sender,
-                    payload,
-                    request::refused,
-                    answer -> {
-                      if (!isCut(back)) {
-                        context.events().at(arrival(back), () -> request.replied(answer));
-                      }
-                    }));
+                to.peerPort()
+                    .receiveJoinRequest(
+                        from,
+                        sender,
+                        payload,
+                        request::refused,
+                        answer -> {
+                          if (!isCut(back)) {
+                            context.events().at(arrival(back), () -> request.replied(answer));
+                          }
+                        }));
   }
 
   private boolean isCut(Link link) {
@@ -395,15 +396,17 @@ public final class SimNetwork {
       }
       lastBurst = burst;
     }
-    context.events().at(arrival(link), () -> to.receive(from, message));
+    context.events().at(arrival(link), () -> to.peerPort().receive(from, message));
     if (random.nextDouble() < conditions.duplication()) {
       context
           .events()
-          .after(random.nextLong(20 * conditions.delayNanosMax()), () -> to.receive(from, message));
+          .after(
+              random.nextLong(20 * conditions.delayNanosMax()),
+              () -> to.peerPort().receive(from, message));
     }
     if (random.nextDouble() < conditions.strays()) {
       SimNode other = nodes.get(random.nextInt(nodes.size()));
-      context.events().at(arrival(link), () -> other.receiveStray(message));
+      context.events().at(arrival(link), () -> other.peerPort().receiveStray(message));
     }
   }
 
@@ -440,16 +443,17 @@ public final class SimNetwork {
                 context.events().at(arrival(back), () -> request.replied(busy.get()));
                 return;
               }
-              to.receive(
-                  from,
-                  payload,
-                  answer -> {
-                    if (fate.losesAnswer() || busy.isPresent() && disturbsWriters()) {
-                      from.after(random.nextLong(BREAK_NANOS_MAX), request::cancel);
-                    } else if (!isLost(back, to, from)) {
-                      context.events().at(arrival(back), () -> request.replied(answer));
-                    }
-                  });
+              to.peerPort()
+                  .receive(
+                      from,
+                      payload,
+                      answer -> {
+                        if (fate.losesAnswer() || busy.isPresent() && disturbsWriters()) {
+                          from.after(random.nextLong(BREAK_NANOS_MAX), request::cancel);
+                        } else if (!isLost(back, to, from)) {
+                          context.events().at(arrival(back), () -> request.replied(answer));
+                        }
+                      });
             });
   }
 
@@ -491,7 +495,7 @@ public final class SimNetwork {
   private void carryPulse(SimNode from, SimNode to) {
     var link = new Link(from.ordinal(), to.ordinal());
     if (!cuts.containsKey(link) && connects(from, to) && random.nextDouble() >= conditions.loss()) {
-      context.events().at(arrival(link), () -> to.pulse(from));
+      context.events().at(arrival(link), () -> to.peerPort().pulse(from));
     }
   }
 

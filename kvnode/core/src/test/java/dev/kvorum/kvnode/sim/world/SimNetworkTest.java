@@ -55,12 +55,12 @@ class SimNetworkTest {
   void aNodeThatAnImpostorRefusesHasNoConnectionToThatAddress() {
     SimNode node = cluster.leader();
     SimNode other = cluster.others(node).getFirst();
-    assertTrue(node.isConnectedWith(other));
+    assertTrue(node.peerPort().isConnectedWith(other));
 
     cluster.network().impersonate(other, new PeerRefusal(PeerRefusal.Reason.REMOVED, "gone"));
     cluster.pass(1_000);
 
-    assertFalse(node.isConnectedWith(other));
+    assertFalse(node.peerPort().isConnectedWith(other));
   }
 
   @Test
@@ -68,13 +68,13 @@ class SimNetworkTest {
     SimNode node = cluster.leader();
     SimNode other = cluster.others(node).getFirst();
     cluster.cut(node, other);
-    node.disconnected(other);
+    node.peerPort().disconnected(other);
     cluster.pass(100);
-    assertFalse(node.isConnectedWith(other));
+    assertFalse(node.peerPort().isConnectedWith(other));
 
     cluster.mend(node, other);
     cluster.pass(1_000);
 
-    assertTrue(node.isConnectedWith(other));
+    assertTrue(node.peerPort().isConnectedWith(other));
   }
 }

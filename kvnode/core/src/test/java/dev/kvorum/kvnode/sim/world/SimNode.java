@@ -14,9 +14,6 @@ import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.node.NodeComponents;
 import dev.kvorum.kvnode.peer.PeerAddress;
-import dev.kvorum.kvnode.peer.PeerRefusal;
-import dev.kvorum.kvnode.peer.Reply;
-import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.LocalShards;
@@ -64,6 +61,7 @@ public final class SimNode {
 
   public final InjectedLogDamage logDamage = new InjectedLogDamage();
   private final DurabilityChecker durabilityChecker = new DurabilityChecker();
+  private final SimPeerPort peerPort = new SimPeerPort(this);
   private long id;
   private final List<Runnable> deathListeners = new ArrayList<>();
   private SimClock clock;
@@ -158,6 +156,14 @@ public final class SimNode {
 
   public SimNetwork network() {
     return network;
+  }
+
+  public SimPeerPort peerPort() {
+    return peerPort;
+  }
+
+  Optional<SimProcess> process() {
+    return process;
   }
 
   public long boots() {
@@ -347,8 +353,28 @@ public final class SimNode {
     durabilityChecker.forget();
   }
 
+  /** The process is stopped, as by a signal, while the machine's clocks go on. */
   public void pause(long nanos) {
     clock.paused(Math.max(0, context.now() + nanos - Math.max(pausedUntil, context.now())));
+    stopProcess(nanos);
+  }
+
+  /** The machine sleeps: its monotonic clock stands still, and its date goes on. */
+  public void sleep(long nanos) {
+    clock.sleepUntil(context.now() + nanos);
+    stopProcess(nanos);
+  }
+
+  /**
+   * All clocks stand still, as in a paused virtual machine. The date is then behind, until {@link
+   * SimClock#set} corrects it.
+   */
+  public void pauseMachine(long nanos) {
+    clock.stopWithDateUntil(context.now() + nanos);
+    stopProcess(nanos);
+  }
+
+  private void stopProcess(long nanos) {
     pausedUntil = Math.max(pausedUntil, context.now() + nanos);
   }
 
@@ -361,23 +387,14 @@ public final class SimNode {
     context.events().after(nanos, () -> arrive(ofLife, action));
   }
 
-  void receive(SimNode from, Message message) {
-    arrive(
-        life,
-        () -> {
-          shardTimeChecker.received(from, message);
-          process.ifPresent(running -> running.receive(from.id(), message));
-        });
-  }
-
-  /** A request of another node. Only this run of the node may answer it. */
-  void receive(SimNode from, byte[] request, Reply reply) {
-    arrive(life, () -> process.ifPresent(running -> running.receive(from.id(), request, reply)));
+  /** Runs an action at once, or after a pause. It is lost if the process doesn't live then. */
+  void whenAwake(Consumer<SimProcess> action) {
+    arrive(life, () -> process.ifPresent(action));
   }
 
   /** A client's request, on a thread of its own; it is lost if no process runs. */
   public void serve(Consumer<KeyValueStore> request) {
-    arrive(life, () -> process.ifPresent(running -> running.serve(request)));
+    whenAwake(running -> running.serve(request));
   }
 
   /** A request at the admin port, on a thread of its own. */
@@ -388,55 +405,6 @@ public final class SimNode {
   /** Runs each task on a thread of its own. Only for requests that this run of the node serves. */
   public Executor requestThreads() {
     return process.orElseThrow().requestThreads();
-  }
-
-  /** A request on a connection of its own, from a node that may belong to no cluster. */
-  void receiveJoinRequest(
-      SimNode from, long sender, byte[] payload, Consumer<String> refused, Reply reply) {
-    arrive(
-        life,
-        () ->
-            process.ifPresent(
-                running ->
-                    from.process.ifPresent(
-                        newcomer ->
-                            running.receiveJoinRequest(
-                                newcomer, sender, payload, refused, reply))));
-  }
-
-  void pulse(SimNode from) {
-    arrive(
-        life,
-        () -> {
-          shardTimeChecker.heard(from);
-          process.ifPresent(running -> running.pulsed(from.id()));
-        });
-  }
-
-  /** A message for another replica arrives here, as after nodes have swapped addresses. */
-  void receiveStray(Message message) {
-    arrive(
-        life,
-        () -> {
-          shardTimeChecker.receivedStray(message);
-          process.ifPresent(running -> running.receiveStray(message));
-        });
-  }
-
-  /** Whether this node's process and another accept each other; true if the other doesn't run. */
-  boolean connectsTo(SimNode other) {
-    return !isSuspended()
-        && (process.isEmpty()
-            || other.process.isEmpty()
-            || process.get().connectsTo(other.process.get()));
-  }
-
-  boolean isConnectedWith(SimNode other) {
-    return process.orElseThrow().connections().with(other.id()).isPresent();
-  }
-
-  void disconnected(SimNode other) {
-    arrive(life, () -> process.ifPresent(running -> running.disconnected(other.id())));
   }
 
   private long format() {
@@ -494,33 +462,6 @@ public final class SimNode {
   /** The node is suspended, as another refuses it. */
   void becameSuspended() {
     state = State.OUTSIDE;
-  }
-
-  /** An impostor at another node's address refuses this one, which has no connection there. */
-  public void refusedAt(SimNode other, PeerRefusal peerRefusal) {
-    process.ifPresent(running -> running.connections().broke(other.id()));
-    process
-        .filter(running -> !running.isSuspended())
-        .ifPresent(running -> running.admission().refusedAt(other.id(), peerRefusal));
-  }
-
-  /** An impostor connects in the name of another node. */
-  public void receiveForgedHello(SimNode as) {
-    process.ifPresent(
-        running ->
-            as.process.ifPresent(
-                other -> running.admission().receiveForgedHello(other.admission())));
-  }
-
-  /** Answers whether this node would admit another; no answer if one of them doesn't run. */
-  void checkAdmission(SimNode newcomer, Consumer<Optional<PeerRefusal>> answer) {
-    arrive(
-        life,
-        () ->
-            process.ifPresent(
-                running ->
-                    newcomer.process.ifPresent(
-                        asking -> answer.accept(running.admission().refusal(asking.admission())))));
   }
 
   /**

@@ -16,9 +16,9 @@ import dev.kvorum.kvnode.node.NodeComponents;
 import dev.kvorum.kvnode.node.NodeWal;
 import dev.kvorum.kvnode.node.Termination;
 import dev.kvorum.kvnode.peer.PeerAddress;
+import dev.kvorum.kvnode.peer.PeerEvents;
 import dev.kvorum.kvnode.peer.PeerIdentity;
 import dev.kvorum.kvnode.peer.PeerNetwork;
-import dev.kvorum.kvnode.peer.PeerRefusal;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.SimulatedAdmission;
 import dev.kvorum.kvnode.raft.Message;
@@ -55,7 +55,6 @@ final class SimProcess implements SimPlatform.Host {
 
   private static final long TICK_NANOS = 10 * MILLI;
   private static final long SPACE_NANOS = 200 * MILLI;
-  private static final long ASK_NANOS = 250 * MILLI;
   private static final int LEASES_ONE_IN = 20;
 
   private final SimContext context;
@@ -73,7 +72,6 @@ final class SimProcess implements SimPlatform.Host {
   private final NodeWal log;
   private final NodeComponents core;
   private Optional<JoinClient> joinClient = Optional.empty();
-  private long rounds;
   private boolean replicaTurnScheduled;
   private boolean walTurnScheduled;
   private boolean forceScheduled;
@@ -94,7 +92,7 @@ final class SimProcess implements SimPlatform.Host {
     var self =
         new PeerIdentity(
             identity.nodeId(), identity.clusterId().map(UUID::fromString), identity.bootCounter());
-    admission = new SimulatedAdmission(self, node.level(), new AdmissionEvents());
+    admission = new SimulatedAdmission(self, node.level(), new SimSuspension(context, this));
     platform = new SimPlatform(context, node, this, random);
     var repairs =
         new RepairPolicy(
@@ -163,6 +161,10 @@ final class SimProcess implements SimPlatform.Host {
 
   SimConnections connections() {
     return connections;
+  }
+
+  PeerEvents peerEvents() {
+    return platform.events();
   }
 
   SimNode node() {
@@ -248,85 +250,9 @@ final class SimProcess implements SimPlatform.Host {
     return admission;
   }
 
-  /** Handles what other nodes show when they connect: new boots and refusals. */
-  private final class AdmissionEvents implements SimulatedAdmission.Listener {
-    @Override
-    public void booted(long other) {
-      platform.events().booted(other, 0);
-    }
-
-    @Override
-    public void refused(long by) {
-      node.note("refused", "by " + Long.toUnsignedString(by));
-      node.suspensionChecker().refused(by);
-    }
-
-    @Override
-    public void suspended() {
-      rounds++; // earlier answers say nothing of this refusal
-      node.becameSuspended();
-      background.execute(SimProcess.this::askWhetherMember);
-    }
-
-    @Override
-    public void outdated() {
-      platform.events().outdated("a majority has seen later boots");
-    }
-
-    @Override
-    public void removed() {
-      platform.events().removed("a majority knows that it has left");
-    }
-  }
-
   @Override
   public Termination termination() {
     return new SimTermination(context, node, membership, background);
-  }
-
-  /** Writes the suspension to the disk, and then asks the other nodes until it is decided. */
-  private void askWhetherMember() {
-    if (membership.suspension().boot().isEmpty()) {
-      membership.suspension().set(node.boots());
-      context.totals().count("old disks refused");
-    }
-    pollWitnesses();
-  }
-
-  /** Asks all witnesses again and again; answers to earlier rounds are ignored. */
-  private void pollWitnesses() {
-    if (isSuspended()) {
-      long round = ++rounds;
-      for (long witness : admission.beginPollingRound()) {
-        PeerAddress place =
-            map()
-                .flatMap(state -> state.node(witness))
-                .flatMap(info -> PeerAddress.parse(info.address()))
-                .orElseThrow();
-        node.network()
-            .askForAdmission(
-                node,
-                place,
-                (other, refusal) -> {
-                  if (round == rounds && node.isRunning(this)) {
-                    answered(witness, other, refusal);
-                  }
-                });
-      }
-      node.after(ASK_NANOS, this::pollWitnesses);
-    }
-  }
-
-  private void answered(long place, long other, Optional<PeerRefusal> refusal) {
-    if (isSuspended()) {
-      node.note("asked", Long.toUnsignedString(other) + " says " + refusal);
-      node.suspensionChecker().answered(place, refusal.isEmpty(), map());
-      admission.answered(place, other, refusal, membership.suspension());
-      if (!isSuspended()) {
-        context.totals().count("nodes let in again");
-        node.becameMember();
-      }
-    }
   }
 
   void receive(long from, Message message) {

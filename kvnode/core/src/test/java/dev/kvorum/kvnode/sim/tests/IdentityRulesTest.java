@@ -12,7 +12,7 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.peer.PeerRefusal;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.Scenario;
-import dev.kvorum.kvnode.sim.world.SimDisk;
+import dev.kvorum.kvnode.sim.world.DiskImage;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.io.IOException;
 import java.util.List;
@@ -63,7 +63,7 @@ class IdentityRulesTest {
   void rule3_anOldCopyOfADiskElectsNobodyHoweverOftenItIsStarted() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
       SimNode node = cluster.others(cluster.leader()).getFirst();
-      SimDisk copy = node.disk().copy(1);
+      DiskImage copy = node.image();
       for (int i = 0; i < 3; i++) {
         cluster.kill(node);
         cluster.boot(node);
@@ -98,7 +98,7 @@ class IdentityRulesTest {
   void rule3_metaKeepsBootsThoughTheNodesThatSawThemRestart() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
       SimNode node = cluster.others(cluster.leader()).getFirst();
-      SimDisk copy = node.disk().copy(1);
+      DiskImage copy = node.image();
       for (int i = 0; i < 3; i++) {
         cluster.kill(node);
         cluster.boot(node);
@@ -131,7 +131,7 @@ class IdentityRulesTest {
       SimNode leader = cluster.leader();
       SimNode node = cluster.others(leader).getFirst();
       SimNode forgetful = third(cluster, leader, node);
-      SimDisk copy = node.disk().copy(1);
+      DiskImage copy = node.image();
       for (int i = 0; i < 3; i++) {
         cluster.kill(node);
         cluster.boot(node);
@@ -164,7 +164,7 @@ class IdentityRulesTest {
   void rule3_anOldCopyThatAMajorityRefusesIsGivenUp() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
       SimNode node = cluster.others(cluster.leader()).getFirst();
-      SimDisk copy = node.disk().copy(1);
+      DiskImage copy = node.image();
       for (int i = 0; i < 3; i++) {
         cluster.kill(node);
         cluster.boot(node);

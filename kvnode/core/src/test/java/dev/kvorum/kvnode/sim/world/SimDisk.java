@@ -119,9 +119,10 @@ public final class SimDisk implements Disk {
     dirty.clear();
   }
 
-  /** Replaces the content with an earlier copy of a volume. */
+  /** Replaces the content with an earlier copy of a volume, from which the machine boots anew. */
   public void restore(SimDisk copied) {
     wipe();
+    powerLosses = Math.max(powerLosses, copied.powerLosses) + 1;
     copied.names.forEach((path, content) -> names.put(path, content.copy()));
     forcedNames.putAll(names);
   }
@@ -154,6 +155,7 @@ public final class SimDisk implements Disk {
   /** An independent disk with the same files, all of them durable. */
   public SimDisk copy(long seed) {
     var copy = new SimDisk(seed);
+    copy.powerLosses = powerLosses;
     names.forEach((path, content) -> copy.names.put(path, content.copy()));
     copy.forcedNames.putAll(copy.names);
     return copy;

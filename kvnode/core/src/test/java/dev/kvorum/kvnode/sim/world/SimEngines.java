@@ -129,6 +129,17 @@ public final class SimEngines {
     directory = Optional.empty();
   }
 
+  EngineFiles copyFiles() {
+    return directory.map(EngineFiles::copyOf).orElse(EngineFiles.NONE);
+  }
+
+  /** Replaces all files; nothing is open. */
+  void restore(EngineFiles files) {
+    wipe();
+    directory = Optional.of(temporary());
+    files.writeTo(directory.get());
+  }
+
   public EngineStores stores() {
     if (directory.isEmpty()) {
       directory = Optional.of(temporary());

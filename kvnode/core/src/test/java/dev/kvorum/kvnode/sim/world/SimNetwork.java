@@ -205,13 +205,27 @@ public final class SimNetwork {
    */
   void connectToAll(SimNode started) {
     for (SimNode other : nodes) {
-      if (other != started && !cuts.containsKey(new Link(started.ordinal(), other.ordinal()))) {
-        connects(started, other);
-      }
-      if (other != started && !cuts.containsKey(new Link(other.ordinal(), started.ordinal()))) {
-        connects(other, started);
+      if (other.id() != started.id()) {
+        dial(started, other);
+        dial(other, started);
       }
     }
+  }
+
+  private void dial(SimNode from, SimNode to) {
+    if (!cuts.containsKey(new Link(from.ordinal(), to.ordinal()))
+        && !from.isAway()
+        && machineOf(to.id(), from).equals(Optional.of(to))) {
+      connects(from, to);
+    }
+  }
+
+  /** The machine to which a node sends what is meant for an id, which clones share. */
+  private Optional<SimNode> machineOf(long id, SimNode from) {
+    List<SimNode> machines = nodes.stream().filter(node -> node.id() == id).toList();
+    return machines.size() <= 1
+        ? machines.stream().findFirst()
+        : from.process().flatMap(sender -> sender.connections().choose(machines));
   }
 
   /** Whether a node reaches another, and both accept each other. */
@@ -274,20 +288,13 @@ public final class SimNetwork {
       public void send(long node, Message message) {
         from.durabilityChecker().sent(message);
         from.shardTimeChecker().sent(message);
-        for (SimNode to : nodes) {
-          if (to.id() == node) {
-            carry(from, to, message);
-          }
-        }
+        machineOf(node, from).ifPresent(to -> carry(from, to, message));
       }
 
       @Override
       public void pulse(long node) {
         context.totals().count("pulses");
-        nodes.stream()
-            .filter(other -> other.id() == node)
-            .findFirst()
-            .ifPresent(to -> carryPulse(from, to));
+        machineOf(node, from).ifPresent(to -> carryPulse(from, to));
       }
 
       @Override
@@ -296,10 +303,9 @@ public final class SimNetwork {
           context.totals().count(JournalHistory.FETCHES);
         }
         var request = new SimRequest(from, handler);
-        nodes.stream()
-            .filter(other -> other != from && other.id() == node)
+        machineOf(node, from)
+            .filter(other -> other.id() != from.id())
             .filter(other -> context.hasFaults() || !other.refusesLanes())
-            .findFirst()
             .ifPresentOrElse(
                 to -> carryRequest(from, to, payload, request),
                 () -> refuseWithoutLane(from, node, request));

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.sim.world;
 
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
+import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
 import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.identity.DiskMembership;
@@ -48,6 +49,8 @@ public final class SimNode {
     REFUSED
   }
 
+  private static final long AWAY_NANOS_MIN = 30 * SECOND;
+
   private final SimContext context;
   private final SimNetwork network;
   private final int ordinal;
@@ -69,6 +72,7 @@ public final class SimNode {
   private Optional<SimProcess> process = Optional.empty();
   private long life;
   private long pausedUntil;
+  private long awayUntil;
   private long startedAt;
   private long boots;
   private long bootsShown;
@@ -280,6 +284,7 @@ public final class SimNode {
     life++;
     state = State.DOWN;
     pausedUntil = 0;
+    awayUntil = 0;
     process = Optional.empty();
     engines.crash();
     fate.run();
@@ -300,6 +305,7 @@ public final class SimNode {
   /** The disk is replaced by an empty one. */
   public void wipe() {
     die(() -> {});
+    oldCopy = false;
     bootsShown = 0; // the next start has another id
     disk.wipe();
     engines.wipe();
@@ -316,7 +322,7 @@ public final class SimNode {
     }
   }
 
-  boolean isOldCopy() {
+  public boolean isOldCopy() {
     return oldCopy;
   }
 
@@ -344,13 +350,23 @@ public final class SimNode {
     state = state == State.REFUSED ? State.DOWN : state;
   }
 
-  /** Replaces the disk by an earlier copy of itself, which lacks all later votes and writes. */
-  public void restore(SimDisk copy) {
+  /** Copies the whole disk. The image of a running node lacks what its engines have not flushed. */
+  public DiskImage image() {
+    return new DiskImage(id, context.now(), disk.copy(ordinal), engines.copyFiles());
+  }
+
+  /**
+   * Switches the machine off, and replaces its disk by an image, which lacks all later votes and
+   * writes. With the image of another machine, this one becomes a clone.
+   */
+  public void restore(DiskImage image) {
     die(() -> {});
-    disk.restore(copy);
+    disk.restore(image.files());
+    engines.restore(image.engines());
+    id = image.node();
     oldCopy = true;
-    engines.wipe();
     durabilityChecker.forget();
+    logDamage.forget();
   }
 
   /** The process is stopped, as by a signal, while the machine's clocks go on. */
@@ -376,6 +392,14 @@ public final class SimNode {
 
   private void stopProcess(long nanos) {
     pausedUntil = Math.max(pausedUntil, context.now() + nanos);
+    if (nanos >= AWAY_NANOS_MIN) {
+      awayUntil = pausedUntil;
+    }
+  }
+
+  /** Whether the process is stopped for so long that it completes no handshake in time. */
+  public boolean isAway() {
+    return context.now() < awayUntil;
   }
 
   /**

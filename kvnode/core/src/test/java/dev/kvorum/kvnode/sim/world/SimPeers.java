@@ -13,7 +13,7 @@ import java.util.Collection;
 import java.util.OptionalInt;
 import java.util.UUID;
 
-/** The connections of one simulated process. It finds nodes by id and needs no addresses. */
+/** The connections of one simulated process. */
 final class SimPeers implements PeerNetwork {
 
   private final SimNode node;
@@ -104,7 +104,9 @@ final class SimPeers implements PeerNetwork {
   }
 
   @Override
-  public void setAddress(long other, PeerAddress address) {}
+  public void setAddress(long other, PeerAddress address) {
+    connections.setAddress(other, address);
+  }
 
   @Override
   public void forget(long other) {}

@@ -234,7 +234,7 @@ final class SimProcess implements SimPlatform.Host {
     if (isSuspended() || other.isSuspended()) {
       return false;
     }
-    if (!connections.has(other) && admission.opensTo(other.admission)) {
+    if (!connections.has(other) && !other.node.isAway() && admission.opensTo(other.admission)) {
       connections.add(other);
       platform.events().opened(other.node.id());
     }

@@ -30,7 +30,9 @@ final class SimRequest {
   }
 
   private void answer(PeerResponse peerResponse) {
-    if (!answered && from.runs() && from.life() == life) {
+    if (from.isAway()) {
+      from.after(0, () -> answer(peerResponse));
+    } else if (!answered && from.runs() && from.life() == life) {
       answered = true;
       handler.answered(peerResponse);
     }

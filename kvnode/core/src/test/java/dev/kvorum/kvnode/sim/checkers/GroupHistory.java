@@ -158,6 +158,11 @@ public final class GroupHistory {
     leases.put(replica, new Granted(term, trusted));
   }
 
+  /** A replica whose clock stands still trusts its lease, but can't serve a read meanwhile. */
+  public void forgetLease(long replica) {
+    leases.remove(replica);
+  }
+
   void follows(long replica, RaftStatus status) {
     Long leader = leaderOfTerm.get(status.term());
     SimFailure.check(

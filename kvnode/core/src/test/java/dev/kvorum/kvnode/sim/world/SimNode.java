@@ -378,6 +378,7 @@ public final class SimNode {
   /** The machine sleeps: its monotonic clock stands still, and its date goes on. */
   public void sleep(long nanos) {
     clock.sleepUntil(context.now() + nanos);
+    forgetLeases();
     stopProcess(nanos);
   }
 
@@ -387,7 +388,12 @@ public final class SimNode {
    */
   public void pauseMachine(long nanos) {
     clock.stopWithDateUntil(context.now() + nanos);
+    forgetLeases();
     stopProcess(nanos);
+  }
+
+  private void forgetLeases() {
+    replicas().forEach(each -> context.history().group(each.shard()).forgetLease(each.id()));
   }
 
   private void stopProcess(long nanos) {

@@ -42,7 +42,8 @@ public record CheckedStateMachine(
         entries.getFirst(),
         next);
     entries.forEach(this::checkLevel);
-    if (isSurvivor()) { // its group may have committed other entries, or none
+    if (isSurvivor() || node.isOldCopy() && context.history().isLeaderless(replica)) {
+      // Its group may have committed other entries, or none.
       machine.apply(entries, applied);
       return;
     }

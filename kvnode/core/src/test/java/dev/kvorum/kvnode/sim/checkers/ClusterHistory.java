@@ -43,6 +43,9 @@ public final class ClusterHistory {
   /** Replicas that are groups of their own. */
   private final Set<Long> leaderless = new HashSet<>();
 
+  /** Those of them that have started from an old copy of their log. */
+  private final Set<Long> copied = new HashSet<>();
+
   private final Map<Long, Decision> merges = new HashMap<>();
   private final Set<Long> leaving = new HashSet<>();
   private final Set<StopPermit> permits = new HashSet<>();
@@ -93,6 +96,11 @@ public final class ClusterHistory {
   /** A replica of a leaderless shard: its log has nothing in common with those of the others. */
   public void addLeaderless(long replica) {
     leaderless.add(replica);
+  }
+
+  /** A leaderless replica on an old disk elects itself, and writes its log anew. */
+  public void addOldCopy(long replica) {
+    copied.add(replica);
   }
 
   public boolean isLeaderless(long replica) {
@@ -232,6 +240,9 @@ public final class ClusterHistory {
           "a shard goes quiet only when all is committed",
           replica,
           now);
+    }
+    if (copied.contains(replica)) {
+      return;
     }
     if (now.leads()) {
       groupOf(shard, replica).leads(replica, now);

@@ -97,13 +97,17 @@ final class SimReplicaStorage implements LocalReplicas.Storage {
   @Override
   public StateMachine wrapLeaderless(long replica, StateMachine machine) {
     context.history().addLeaderless(replica);
+    if (node.isOldCopy()) {
+      context.history().addOldCopy(replica);
+    }
     return new CheckedStateMachine(ShardDescriptor.META, replica, machine, node, context);
   }
 
   @Override
   public void registerLeaderless(RaftReplica replica) {
     local.addLeaderless(replica);
-    if (context.scenario().has(Feature.LEADERLESS)) { // a client that has waited for this start
+    // A client has waited for this start.
+    if (context.scenario().has(Feature.LEADERLESS) && !node.isOldCopy()) {
       context
           .history()
           .registers()

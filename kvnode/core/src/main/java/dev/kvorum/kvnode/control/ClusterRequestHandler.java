@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
+import dev.kvorum.kvnode.peer.RunningTimes;
 import dev.kvorum.kvnode.shard.replica.NodePressure;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import java.util.Optional;
@@ -22,6 +23,7 @@ public final class ClusterRequestHandler implements RequestHandler {
   private final NodeReporter nodeReporter;
   private final NodePressure pressure;
   private final ClusterClock clock;
+  private final RunningTimes runningTimes;
   private final JoinQueue joinQueue;
   private final FeatureLevelUpgrade.Preparation levels;
 
@@ -37,6 +39,7 @@ public final class ClusterRequestHandler implements RequestHandler {
       NodeReporter nodeReporter,
       NodePressure pressure,
       ClusterClock clock,
+      RunningTimes runningTimes,
       JoinQueue joinQueue,
       FeatureLevelUpgrade.Preparation levels) {
     this.local = local;
@@ -44,6 +47,7 @@ public final class ClusterRequestHandler implements RequestHandler {
     this.nodeReporter = nodeReporter;
     this.pressure = pressure;
     this.clock = clock;
+    this.runningTimes = runningTimes;
     this.joinQueue = joinQueue;
     this.levels = levels;
   }
@@ -71,7 +75,8 @@ public final class ClusterRequestHandler implements RequestHandler {
                       pressure.report(),
                       Optional.of(local.health().own())
                           .filter(_ -> map.allows(FeatureLevel.HEALTH)),
-                      wantsDate ? Optional.of(clock.report()) : Optional.empty())
+                      wantsDate ? Optional.of(clock.report()) : Optional.empty(),
+                      runningTimes.with(node).shown())
                   .encode());
       case ClusterRequest.GetClusterMap(long than) -> reply.send(newerMap(than));
       case ClusterRequest.PrepareLevel(int level) ->

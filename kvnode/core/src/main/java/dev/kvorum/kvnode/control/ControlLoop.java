@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.meta.balance.BalancerLimits;
+import dev.kvorum.kvnode.shard.replica.Contradictions;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 
 /**
@@ -24,9 +25,10 @@ public final class ControlLoop {
       NodeReporter nodeReporter,
       JoinQueue joinQueue,
       FeatureLevelUpgrade levels,
-      BalancerLimits balancerLimits) {
+      BalancerLimits balancerLimits,
+      Contradictions contradictions) {
     shardReconciler = new ShardReconciler(nodeContext);
-    epochFollower = new EpochFollower(nodeContext);
+    epochFollower = new EpochFollower(nodeContext, contradictions);
     operationCoordinator = new OperationCoordinator(nodeContext, nodeReporter, balancerLimits);
     joinCoordinator = new JoinCoordinator(joinQueue, nodeContext);
     this.levels = levels;

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RegisterCommand;
 import dev.kvorum.kvnode.shard.machine.ShardState;
+import dev.kvorum.kvnode.shard.replica.Contradictions;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.LocalShards;
@@ -25,13 +26,15 @@ final class EpochFollower {
 
   private final ClusterMap map;
   private final LocalShards local;
+  private final Contradictions contradictions;
 
   /** The last request to each replica. */
   private final Map<Long, Asked> asked = new HashMap<>();
 
   private record Asked(long epoch, long atNanos) {}
 
-  EpochFollower(NodeContext nodeContext) {
+  EpochFollower(NodeContext nodeContext, Contradictions contradictions) {
+    this.contradictions = contradictions;
     map = nodeContext.map();
     local = nodeContext.local();
   }
@@ -42,8 +45,29 @@ final class EpochFollower {
       long epoch = replica.machine().shardState().map(ShardState::epoch).orElse(0L);
       map.shard(replica.shard())
           .filter(shard -> shard.epoch() > epoch && shard.place(replica.id()).isPresent())
+          .filter(shard -> mayEnter(replica, shard))
           .ifPresent(shard -> enter(replica, shard, now));
     }
+  }
+
+  /**
+   * A replica that has missed deletions which the shard has forgotten would bring their values
+   * back. If it lacks them after it has applied its whole log, its disk is an old copy (safety rule
+   * 3b).
+   */
+  private boolean mayEnter(RaftReplica replica, ShardDescriptor shard) {
+    if (shard.deletions().forgotten() == 0) {
+      return true;
+    }
+    if (!replica.isOnlyMemberWithAllApplied()) {
+      return false;
+    }
+    if (replica.machine().registers().orElseThrow().hasMissedDeletions(shard.deletions())) {
+      contradictions.lostWrites(
+          shard.id(), "the shard has forgotten deletions that this replica had confirmed");
+      return false;
+    }
+    return true;
   }
 
   private void enter(RaftReplica replica, ShardDescriptor shard, long now) {

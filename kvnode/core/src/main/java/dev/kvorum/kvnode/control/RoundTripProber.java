@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Measures the round trips to the other nodes by pings, one at a time to each. The answers also
- * have their {@link NodePressure}, their health and their date.
+ * have their {@link NodePressure}, their health, their date and their running time.
  */
 public final class RoundTripProber {
 
@@ -109,6 +109,7 @@ public final class RoundTripProber {
               if (response instanceof PeerResponse.Replied(byte[] answer)) {
                 roundTrips.record(node, context.clock().nanos() - sentAt);
                 PingReply reply = PingReply.decode(answer);
+                peers.answered(node, reply.runningSeconds());
                 pressure.reported(node, reply.pressure());
                 health.answered(node, reply.health());
                 reply.date().ifPresent(date -> clock.heard(node, date, sentAt));

@@ -44,13 +44,15 @@ public final class HealthMonitor {
    * @param pausedNanos the sum of all pauses of the process
    * @param isHeard whether messages of a node arrive
    * @param damage the members of the node's health that are about its data
+   * @param forked see {@link NodeHealth}
    */
   public record Sources(
       Clock clock,
       LongSupplier pausedNanos,
       Consumer<Runnable> probeDisk,
       LongPredicate isHeard,
-      Supplier<Damage> damage) {}
+      Supplier<Damage> damage,
+      Supplier<List<Long>> forked) {}
 
   /** See {@link NodeHealth}. */
   public record Damage(List<NodeHealth.DamagedReplica> replicas, String log, List<Long> rebuilt) {}
@@ -114,7 +116,8 @@ public final class HealthMonitor {
             others.stream().filter(node -> isCutOff(node, reached, running)).toList(),
             damage.replicas(),
             damage.log(),
-            damage.rebuilt()));
+            damage.rebuilt(),
+            sources.forked().get()));
   }
 
   /**

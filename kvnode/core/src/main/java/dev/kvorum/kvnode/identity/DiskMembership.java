@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.log.DiskFile;
 import dev.kvorum.kvnode.log.NodeIdentity;
 import dev.kvorum.kvnode.log.NodeIdentityStore;
+import dev.kvorum.kvnode.log.PeerTimes;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.ClusterMap;
@@ -12,6 +13,8 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.peer.SuspensionStore;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -22,13 +25,19 @@ public final class DiskMembership {
 
   private static final String OUTDATED = "outdated";
   private static final String GIVEN_UP = "given-up";
+  private static final String FORKED = "forked-";
+
+  private static final String OLD_COPY =
+      "its disk is an old copy, so it lacks what it has acknowledged and voted since. It must not"
+          + " vote; it waits to be re-added as a new node. If the cluster has no quorum without it,"
+          + " keep all disks and salvage them: docs/operate/disk-copies.md";
 
   private final Disk disk;
   private final NodeIdentityStore home;
   private final ClusterMapCache cache;
   private final RelaxedSyncMarker relaxed;
   private volatile Optional<ClusterState> cluster = Optional.empty();
-  private String exclusionReason = "";
+  private volatile String exclusionReason = "";
   private boolean mayJoin;
 
   private DiskMembership(Disk disk, NodeIdentityStore home) {
@@ -90,6 +99,16 @@ public final class DiskMembership {
     home.recordLevel(level);
   }
 
+  /** The running times that this node and the others have shown each other, by the other node. */
+  public Map<Long, PeerTimes> peerTimes() {
+    return home.identity().peerTimes();
+  }
+
+  /** Durable when it returns. */
+  public void savePeerTimes(Map<Long, PeerTimes> times) throws IOException {
+    home.recordPeerTimes(times);
+  }
+
   /** To be called before the log is opened. */
   public void checkLogExists() throws IOException {
     home.checkLogExists(disk);
@@ -115,11 +134,24 @@ public final class DiskMembership {
   }
 
   /**
-   * Marks the disk as an old copy: other nodes have seen later boots of this node. Durable when it
-   * returns. Otherwise each start increments the boot counter until the copy passes for the newest.
+   * Marks the disk as an old copy. Durable when it returns. Otherwise a later start could pass
+   * among nodes that have no proof of that.
    */
   public void markOutdated() throws IOException {
     mark(OUTDATED);
+    exclusionReason = OLD_COPY;
+  }
+
+  /** Notes that the replica of a shard here contradicts a leader. Durable when it returns. */
+  public void markForked(long shard) throws IOException {
+    mark(FORKED + shard);
+  }
+
+  public List<Long> forkedShards() throws IOException {
+    return disk.list("").stream()
+        .filter(name -> name.matches(FORKED + "\\d{1,18}"))
+        .map(name -> Long.parseLong(name.substring(FORKED.length())))
+        .toList();
   }
 
   /** Marks the node as removed from the cluster for good. Durable when it returns. */
@@ -165,10 +197,7 @@ public final class DiskMembership {
           "the cluster has removed node %s for good. With --join the node sets this data aside, and comes back as a new one"
               .formatted(home.identity().nodeName());
     } else if (disk.exists(OUTDATED)) {
-      exclusionReason =
-          "its disk is an old copy: other nodes have seen later boots of it, so it lacks what it"
-              + " acknowledged and voted since. It must not vote; it waits to be re-added as a new"
-              + " node";
+      exclusionReason = OLD_COPY;
     } else if (relaxed.mayHaveLostWrites()) {
       exclusionReason =
           "its machine stopped while sync was relaxed, so its log may lack what it acknowledged, or"

@@ -179,6 +179,12 @@ public final class FeatureLevel {
   /** A node that refuses the request of another node says which limit it has reached. */
   public static final int NAMED_LIMITS = 6;
 
+  /** Nodes show each other their running times, and refuse a disk that has gone back. */
+  public static final int RUNNING_TIMES = 7;
+
+  /** A node tells the others about shards whose replicas contradict each other. */
+  public static final int FORKED_SHARDS = 7;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 7;
 

@@ -5,7 +5,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Reads and replaces {@code node.json}. */
 final class IdentityFile {
@@ -62,6 +65,13 @@ final class IdentityFile {
     if (hasLevel) {
       json.put("level", identity.level());
     }
+    new TreeMap<>(identity.peerTimes())
+        .forEach(
+            (node, times) ->
+                json.withObjectProperty("peerTimes")
+                    .putObject(Long.toUnsignedString(node))
+                    .put("shown", times.shown())
+                    .put("seen", times.seen()));
     return ChecksummedJson.addChecksum(json.toPrettyString());
   }
 
@@ -77,7 +87,8 @@ final class IdentityFile {
           text(json, "machineBoot"),
           NodeIdentity.Run.valueOf(json.required("run").textValue()),
           NodeIdentity.Log.valueOf(json.required("log").textValue()),
-          json.path("level").asInt(FeatureLevel.FIRST));
+          json.path("level").asInt(FeatureLevel.FIRST),
+          peerTimes(json.path("peerTimes")));
     } catch (JsonProcessingException | IllegalArgumentException e) {
       throw new DataDirectoryException(
           PATH
@@ -85,6 +96,17 @@ final class IdentityFile {
               + " move the data directory aside and start the node empty: it joins as a new one",
           e);
     }
+  }
+
+  private static Map<Long, PeerTimes> peerTimes(JsonNode json) {
+    return json.propertyStream()
+        .collect(
+            Collectors.toUnmodifiableMap(
+                peer -> Long.parseUnsignedLong(peer.getKey()),
+                peer ->
+                    new PeerTimes(
+                        peer.getValue().required("shown").longValue(),
+                        peer.getValue().required("seen").longValue())));
   }
 
   private static void refuseDamaged(JsonNode json, ChecksummedJson.ChecksumStatus checksumStatus) {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.log;
 
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param log whether the log was created; if so, a start requires it
  * @param level the feature level that the node's cluster may use: builds that don't know it must
  *     not open the disk
+ * @param peerTimes by the id of the other node; empty below feature level 7
  */
 public record NodeIdentity(
     long nodeId,
@@ -24,7 +26,8 @@ public record NodeIdentity(
     Optional<String> machineBoot,
     Run run,
     Log log,
-    int level) {
+    int level,
+    Map<Long, PeerTimes> peerTimes) {
 
   /** Whether the last process has stopped cleanly. */
   public enum Run {
@@ -40,7 +43,14 @@ public record NodeIdentity(
 
   static NodeIdentity fresh(long nodeId) {
     return new NodeIdentity(
-        nodeId, Optional.empty(), 0, Optional.empty(), Run.STOPPED, Log.NONE, FeatureLevel.FIRST);
+        nodeId,
+        Optional.empty(),
+        0,
+        Optional.empty(),
+        Run.STOPPED,
+        Log.NONE,
+        FeatureLevel.FIRST,
+        Map.of());
   }
 
   /** The node id as text for files, names and messages. */
@@ -49,27 +59,44 @@ public record NodeIdentity(
   }
 
   NodeIdentity started(Optional<String> machine) {
-    return new NodeIdentity(nodeId, clusterId, bootCounter + 1, machine, Run.RUNNING, log, level);
+    return new NodeIdentity(
+        nodeId, clusterId, bootCounter + 1, machine, Run.RUNNING, log, level, peerTimes);
   }
 
   boolean isOlderThan(NodeIdentity other) {
-    return nodeId == other.nodeId && bootCounter < other.bootCounter;
+    return nodeId == other.nodeId && (bootCounter < other.bootCounter || hasShownLessThan(other));
+  }
+
+  private boolean hasShownLessThan(NodeIdentity other) {
+    return peerTimes.entrySet().stream()
+        .anyMatch(
+            own ->
+                own.getValue().shown()
+                    < other.peerTimes.getOrDefault(own.getKey(), PeerTimes.NONE).shown());
   }
 
   NodeIdentity stopped() {
-    return new NodeIdentity(nodeId, clusterId, bootCounter, machineBoot, Run.STOPPED, log, level);
+    return new NodeIdentity(
+        nodeId, clusterId, bootCounter, machineBoot, Run.STOPPED, log, level, peerTimes);
   }
 
   NodeIdentity member(String cluster) {
     return new NodeIdentity(
-        nodeId, Optional.of(cluster), bootCounter, machineBoot, run, log, level);
+        nodeId, Optional.of(cluster), bootCounter, machineBoot, run, log, level, peerTimes);
   }
 
   NodeIdentity withLog() {
-    return new NodeIdentity(nodeId, clusterId, bootCounter, machineBoot, run, Log.BEGUN, level);
+    return new NodeIdentity(
+        nodeId, clusterId, bootCounter, machineBoot, run, Log.BEGUN, level, peerTimes);
   }
 
   NodeIdentity withLevel(int raised) {
-    return new NodeIdentity(nodeId, clusterId, bootCounter, machineBoot, run, log, raised);
+    return new NodeIdentity(
+        nodeId, clusterId, bootCounter, machineBoot, run, log, raised, peerTimes);
+  }
+
+  NodeIdentity with(Map<Long, PeerTimes> times) {
+    return new NodeIdentity(
+        nodeId, clusterId, bootCounter, machineBoot, run, log, level, Map.copyOf(times));
   }
 }

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.log;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -115,6 +116,11 @@ public final class NodeIdentityStore {
     if (level > identity.level()) {
       change(identity.withLevel(level));
     }
+  }
+
+  /** Records the running times that this node and the others may show each other from now on. */
+  public void recordPeerTimes(Map<Long, PeerTimes> times) throws IOException {
+    change(identity.with(times));
   }
 
   /** Records a clean stop. This is the last write of the process to the disk. */

@@ -15,6 +15,7 @@ import java.util.function.LongPredicate;
  * @param cutOffFrom the nodes that don't, although they run
  * @param logDamage what is wrong with its log, so that it has opened no replica; empty if nothing
  * @param rebuilt the running operations for which it has rebuilt a replica
+ * @param forked the shards whose replica there contradicts a leader (safety rule 3b)
  */
 public record NodeHealth(
     long boot,
@@ -25,11 +26,12 @@ public record NodeHealth(
     List<Long> cutOffFrom,
     List<DamagedReplica> damaged,
     String logDamage,
-    List<Long> rebuilt) {
+    List<Long> rebuilt,
+    @OmittedIfDefault List<Long> forked) {
 
   /** Also of a node that doesn't tell. */
   public static final NodeHealth SOUND =
-      new NodeHealth(0, Disk.OK, 0, 0, List.of(), List.of(), List.of(), "", List.of());
+      new NodeHealth(0, Disk.OK, 0, 0, List.of(), List.of(), List.of(), "", List.of(), List.of());
 
   private static final int STARVED_PERCENT = 40;
 
@@ -70,6 +72,7 @@ public record NodeHealth(
     cutOffFrom = List.copyOf(cutOffFrom);
     damaged = List.copyOf(damaged);
     rebuilt = List.copyOf(rebuilt);
+    forked = List.copyOf(forked);
   }
 
   public boolean isStarved() {

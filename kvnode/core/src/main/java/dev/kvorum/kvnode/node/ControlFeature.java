@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.control.NameRegistration;
 import dev.kvorum.kvnode.control.NodeReporter;
 import dev.kvorum.kvnode.peer.PeerRequestKind.Handler;
 import dev.kvorum.kvnode.peer.RequestHandler;
+import dev.kvorum.kvnode.shard.replica.Contradictions;
 import dev.kvorum.kvnode.shard.route.LocalMeta;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.shard.route.NodeRegistration;
@@ -30,7 +31,12 @@ final class ControlFeature implements NodeFeature {
   private volatile Optional<NodeRegistration> registration = Optional.empty();
   private volatile boolean stopping;
 
-  ControlFeature(NodeServices node, NodeReporter reporter, JoinQueue joinQueue, DiskFeature disk) {
+  ControlFeature(
+      NodeServices node,
+      NodeReporter reporter,
+      JoinQueue joinQueue,
+      DiskFeature disk,
+      Contradictions contradictions) {
     this.node = node;
     NodeContext context = node.context();
     handler =
@@ -40,6 +46,7 @@ final class ControlFeature implements NodeFeature {
             reporter,
             node.pressure(),
             node.clock(),
+            node.peers().runningTimes(),
             joinQueue,
             disk::prepareLevel);
     var tools =
@@ -48,7 +55,9 @@ final class ControlFeature implements NodeFeature {
     levels =
         new FeatureLevelUpgrade(
             context, node.peers(), tools, node.options().finishUpgradeAfter(), node.self().boot());
-    loop = new ControlLoop(context, reporter, joinQueue, levels, node.options().balancer());
+    loop =
+        new ControlLoop(
+            context, reporter, joinQueue, levels, node.options().balancer(), contradictions);
     returnCheck = new ReturnCheck(context);
     naming = new NameRegistration(context, node.platform().name(), node.router(), node.threads());
   }

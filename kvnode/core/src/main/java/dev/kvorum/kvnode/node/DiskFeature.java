@@ -29,6 +29,11 @@ final class DiskFeature implements NodeFeature {
     node.platform().background().execute(this::saveMap); // the map may have changed meanwhile
   }
 
+  /** Writes a small file in the background, as soon as the disk has room for it. */
+  void write(String what, DeferredWrites.Write write) {
+    node.platform().background().execute(() -> deferredWrites.write(what, write));
+  }
+
   /** The cluster has raised its feature level while this node was away. */
   void followLevel(ClusterState state) {
     if (state.level() > membership.level()) {

@@ -6,14 +6,16 @@ import dev.kvorum.kvnode.health.HealthMonitor;
 /** Pings the other nodes, and finds out whether this one is sick. */
 record HealthFeature(HealthMonitor monitor, RoundTripProber prober) implements NodeFeature {
 
-  static HealthFeature of(NodeServices node, HostingFeature hosting) {
+  static HealthFeature of(
+      NodeServices node, HostingFeature hosting, ContradictionFeature contradictions) {
     var sources =
         new HealthMonitor.Sources(
             node.clock(),
             node.platform()::pausedNanos,
             node.log().wal()::probe,
             node.liveness()::isHeard,
-            hosting::damage);
+            hosting::damage,
+            contradictions::reportedForks);
     var monitor =
         new HealthMonitor(
             node.self().node(), node.self().boot(), node.map(), node.local().health(), sources);

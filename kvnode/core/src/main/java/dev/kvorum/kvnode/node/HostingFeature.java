@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
 import dev.kvorum.kvnode.shard.hosting.LocalSurvivors;
 import dev.kvorum.kvnode.shard.hosting.LogBudget;
 import dev.kvorum.kvnode.shard.machine.JournalMemory;
+import dev.kvorum.kvnode.shard.replica.Contradictions;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import java.util.Collection;
@@ -24,6 +25,7 @@ final class HostingFeature implements NodeFeature {
   private final DiskFeature disk;
   private final ComparisonView comparisonView;
   private final LogBudget logBudget;
+  private final ReplicaContext shared;
   private final AtomicBoolean givesUp = new AtomicBoolean();
   private volatile Optional<LocalReplicas> replicas = Optional.empty();
 
@@ -31,6 +33,7 @@ final class HostingFeature implements NodeFeature {
     this.node = node;
     this.disk = disk;
     this.comparisonView = comparisonView;
+    shared = replicaContext();
     logBudget =
         new LogBudget(
             node.log().wal(),
@@ -48,6 +51,10 @@ final class HostingFeature implements NodeFeature {
             silent -> node.local().replicas().forEach(replica -> replica.silent(silent)));
     replicas.ifPresent(here -> here.tick(now));
     logBudget.tick(now);
+  }
+
+  Contradictions contradictions() {
+    return shared.contradictions();
   }
 
   boolean isOpen() {
@@ -70,7 +77,6 @@ final class HostingFeature implements NodeFeature {
    * would take them for replicas that join later, and they may wait for ever.
    */
   void open(ClusterState state) {
-    ReplicaContext shared = replicaContext();
     node.log().wal().freeSpaceWith(shared::freeSpace);
     node.map().update(state);
     var opened =

@@ -110,7 +110,8 @@ public final class NodeComponents {
     var comparisons = ComparisonFeature.of(node);
     disk = new DiskFeature(node, membership);
     hosting = new HostingFeature(node, disk, comparisons.view());
-    health = HealthFeature.of(node, hosting);
+    var contradictions = new ContradictionFeature(node, membership, disk, hosting.contradictions());
+    health = HealthFeature.of(node, hosting, contradictions);
     time = new TimeStatusFeature(node);
     reporter =
         new NodeReporter(
@@ -122,7 +123,7 @@ public final class NodeComponents {
             node.meter());
     var leaderless = new LeaderlessFeature(node, versions);
     var raft = RaftRequestFeature.of(node);
-    control = new ControlFeature(node, reporter, joinQueue, disk);
+    control = new ControlFeature(node, reporter, joinQueue, disk, hosting.contradictions());
     backups = BackupFeature.of(node, leaderless.store(), hosting);
     var stores =
         new KeyspaceStores(
@@ -137,7 +138,9 @@ public final class NodeComponents {
     features =
         List.of(
             hosting,
+            contradictions,
             disk,
+            new RunningTimeFeature(node, membership, disk),
             health,
             new DateFeature(node),
             time,
@@ -205,7 +208,7 @@ public final class NodeComponents {
                 .filter(
                     replica ->
                         node.map().nodeOf(replica.id()).isPresent()) // a removed one hears none
-                .filter(replica -> replica.leader() == HardState.NOBODY),
+                .filter(replica -> replica.leader() == HardState.NOBODY && !replica.isStopped()),
             node.local().leaderlessReplicas().stream()
                 .filter(replica -> !replica.isOnlyMemberWithAllApplied()))
         .map(RaftReplica::shard)
@@ -288,6 +291,7 @@ public final class NodeComponents {
         node.liveness(),
         node.events().recent(),
         time::status,
+        node.peers()::refusedCopies,
         node.log().space().limits().lowBytes());
   }
 

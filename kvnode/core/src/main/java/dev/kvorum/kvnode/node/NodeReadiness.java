@@ -25,6 +25,10 @@ final class NodeReadiness {
 
   private static final int SHARDS_NAMED_MAX = 10;
 
+  private static final String SALVAGE =
+      ". If nodes that were put back from snapshots don't admit each other, salvage their disks:"
+          + " docs/operate/disk-copies.md";
+
   private final NodeComponents core;
   private final NodeDisk disk;
   private final PeerLanes lanes;
@@ -54,7 +58,7 @@ final class NodeReadiness {
     if (core.isDraining()) {
       return Phase.DRAINING;
     }
-    if (!core.hasOpenedReplicas()) {
+    if (!core.hasOpenedReplicas() || termination.hasWithdrawn()) {
       return Phase.WAITING_TO_JOIN;
     }
     if (lanes.isSuspended()) {
@@ -127,7 +131,7 @@ final class NodeReadiness {
       case STARTING ->
           lanes
               .suspension()
-              .map(why -> "it waits until a majority of meta's voters lets it in: " + why)
+              .map(why -> "it waits until a majority of meta's voters lets it in: " + why + SALVAGE)
               .orElseGet(this::missing);
       case WARMING_UP ->
           "the node warms up, so that its first clients get quick answers; it already votes,"

@@ -18,12 +18,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class NodeTermination implements Termination {
 
+  private static final System.Logger LOG = System.getLogger(NodeTermination.class.getName());
+
   private final DiskMembership membership;
   private final NodeThreads nodeThreads;
   private final AtomicBoolean begun = new AtomicBoolean();
   private final CompletableFuture<String> removal = new CompletableFuture<>();
   private volatile boolean wasMember;
   private volatile boolean isGivenUp;
+  private volatile boolean hasWithdrawn;
 
   NodeTermination(DiskMembership membership, NodeThreads nodeThreads) {
     this.membership = membership;
@@ -56,6 +59,25 @@ final class NodeTermination implements Termination {
           membership.markOutdated();
           throw new IllegalStateException("this node's disk is an old copy: " + because);
         });
+  }
+
+  /** The node has no connections any more, so its process may stay and say what it waits for. */
+  @Override
+  public void lostWrites(String because) {
+    endOnce(
+        () -> {
+          membership.markOutdated();
+          hasWithdrawn = true;
+          LOG.log(
+              System.Logger.Level.ERROR,
+              "this node takes no part any more: %s (%s)"
+                  .formatted(membership.exclusionReason(), because));
+        });
+  }
+
+  /** Whether the node has withdrawn in this run, and its disk says so. */
+  boolean hasWithdrawn() {
+    return hasWithdrawn;
   }
 
   /** The node's replicas have moved to other nodes before, so an orderly stop is safe. */

@@ -11,6 +11,9 @@ public interface Termination extends SuspensionStore {
   /** The node's disk is an old copy and must never be used again. */
   void outdated(String because);
 
+  /** The node has withdrawn, because its own disk has proved to be an old copy. */
+  void lostWrites(String because);
+
   /** The cluster has removed this node. */
   void removed(String because);
 

@@ -2,11 +2,13 @@ package dev.kvorum.kvnode.overview;
 
 import dev.kvorum.kvnode.health.TimeStatus;
 import dev.kvorum.kvnode.peer.PeerResponse;
+import dev.kvorum.kvnode.peer.RefusedCopy;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.NodeLiveness;
 import dev.kvorum.kvnode.shard.replica.RecentEvents;
 import dev.kvorum.kvnode.shard.route.DeadlineWatch;
 import dev.kvorum.kvnode.shard.route.NodeContext;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,12 +24,18 @@ public record NodeOverviewSource(
     NodeLiveness liveness,
     RecentEvents events,
     Supplier<TimeStatus> timeStatus,
+    Supplier<List<RefusedCopy>> copies,
     long diskLowBytes)
     implements OverviewSource {
 
   @Override
   public TimeStatus time() {
     return timeStatus.get();
+  }
+
+  @Override
+  public List<RefusedCopy> refusedCopies() {
+    return copies.get();
   }
 
   @Override

@@ -1,8 +1,10 @@
 package dev.kvorum.kvnode.overview;
 
 import dev.kvorum.kvnode.health.TimeStatus;
+import dev.kvorum.kvnode.peer.RefusedCopy;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.RecentEvents;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +20,9 @@ public interface OverviewSource {
   RecentEvents events();
 
   TimeStatus time();
+
+  /** The copies of other nodes' disks that this node has refused lately. */
+  List<RefusedCopy> refusedCopies();
 
   /** The free space below which this node refuses puts. */
   long diskLowBytes();

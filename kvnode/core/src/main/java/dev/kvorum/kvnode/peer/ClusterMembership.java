@@ -55,6 +55,8 @@ final class ClusterMembership {
 
   private volatile Optional<ReceivedRefusal> receivedRefusal = Optional.empty();
 
+  private volatile boolean hasWithdrawn;
+
   ClusterMembership(long self) {
     this.self = self;
   }
@@ -65,7 +67,16 @@ final class ClusterMembership {
 
   /** A suspended node tells others only its identity, and accepts nothing from them. */
   boolean isSuspended() {
-    return receivedRefusal.isPresent();
+    return hasWithdrawn || receivedRefusal.isPresent();
+  }
+
+  /** Suspends this node for good: it knows that its disk is an old copy. */
+  void withdraw() {
+    hasWithdrawn = true;
+  }
+
+  boolean hasWithdrawn() {
+    return hasWithdrawn;
   }
 
   /** Which node has refused this one, and why; empty while it isn't suspended. */
@@ -76,7 +87,7 @@ final class ClusterMembership {
 
   /** Another node refuses this one. Returns whether that suspends this node now. */
   synchronized boolean refused(long node, PeerRefusal peerRefusal) {
-    if (receivedRefusal.isPresent() || peerRefusal.reason() == overruled.get(node)) {
+    if (isSuspended() || peerRefusal.reason() == overruled.get(node)) {
       return false;
     }
     receivedRefusal = Optional.of(new ReceivedRefusal(node, peerRefusal));

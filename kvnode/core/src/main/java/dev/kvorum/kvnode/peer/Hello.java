@@ -5,13 +5,49 @@ import java.util.Optional;
 /**
  * The first frame on a connection, in both directions.
  *
- * @param expected the node that the sender expects; ignored for a probe or a one-shot request
+ * @param expected the node that the sender expects; a probe or a one-shot request may name none
  * @param level the newest feature level that the sender supports
  * @param listening where the sender accepts connections; an empty host means the address of this
  *     connection
  */
 record Hello(
-    PeerIdentity self, Purpose purpose, long expected, int level, Optional<PeerAddress> listening) {
+    PeerIdentity self,
+    Purpose purpose,
+    long expected,
+    int level,
+    Optional<PeerAddress> listening,
+    Run run) {
+
+  /**
+   * What a node says about its process from feature level 7 on.
+   *
+   * @param id a random number that differs for each process
+   * @param seconds the running time that the sender shows to the expected node
+   */
+  record Run(long id, long seconds) {
+    static final Run UNTOLD = new Run(0, 0);
+  }
+
+  /** A hello below feature level 7. */
+  Hello(
+      PeerIdentity self,
+      Purpose purpose,
+      long expected,
+      int level,
+      Optional<PeerAddress> listening) {
+    this(self, purpose, expected, level, listening, Run.UNTOLD);
+  }
+
+  /** Whether nothing shows that two hellos of one node come from different processes. */
+  boolean isOfSameProcess(Hello other) {
+    return self.boot() == other.self.boot()
+        && (run.id() == other.run.id() || run.equals(Run.UNTOLD) || other.run.equals(Run.UNTOLD));
+  }
+
+  /** Where the sender accepts connections, if this hello has come from this host. */
+  Optional<PeerAddress> listeningFrom(String host) {
+    return listening.map(said -> said.host().isEmpty() ? new PeerAddress(host, said.port()) : said);
+  }
 
   /** The purpose of a connection. The code is part of the wire format: never renumber. */
   enum Purpose {

@@ -10,7 +10,8 @@ import java.util.UUID;
 /**
  * The handshake as bytes. Hello: u64 node, u64 boot, u8 1 if in a cluster, u64 and u64 cluster id,
  * u8 purpose, u64 expected node, u32 level, u16 port (0: none), u16 length and UTF-8 of the host.
- * Refused: u8 reason, u16 length and UTF-8 of why.
+ * From feature level 7 on, u64 id of the process and u64 running time follow. Refused: u8 reason,
+ * u16 length and UTF-8 of why.
  */
 final class HelloCodec {
 
@@ -31,6 +32,9 @@ final class HelloCodec {
     out.put(hello.purpose().code()).putLong(hello.expected()).putInt(hello.level());
     out.putShort((short) hello.listening().map(PeerAddress::port).orElse(0).intValue());
     putText(out, hello.listening().map(PeerAddress::host).orElse(""));
+    if (!hello.run().equals(Hello.Run.UNTOLD)) {
+      out.putLong(hello.run().id()).putLong(hello.run().seconds());
+    }
     Frame.end(out, start, FrameType.HELLO);
   }
 
@@ -49,7 +53,8 @@ final class HelloCodec {
       boolean member = in.get() != 0;
       var cluster = new UUID(in.getLong(), in.getLong());
       var self = new PeerIdentity(node, member ? Optional.of(cluster) : Optional.empty(), boot);
-      return new Hello(self, Hello.Purpose.of(in.get()), in.getLong(), in.getInt(), address(in));
+      return new Hello(
+          self, Hello.Purpose.of(in.get()), in.getLong(), in.getInt(), address(in), run(in));
     } catch (BufferUnderflowException e) {
       throw new ProtocolException("a Hello that ends too early");
     }
@@ -68,6 +73,10 @@ final class HelloCodec {
     int port = Short.toUnsignedInt(in.getShort());
     String host = text(in);
     return port == 0 ? Optional.empty() : Optional.of(new PeerAddress(host, port));
+  }
+
+  private static Hello.Run run(ByteBuffer in) {
+    return in.hasRemaining() ? new Hello.Run(in.getLong(), in.getLong()) : Hello.Run.UNTOLD;
   }
 
   private static void putText(ByteBuffer out, String text) {

@@ -108,7 +108,7 @@ final class InboundHandshakes {
   private Optional<Hello> admit(PeerChannel channel, Hello hello) throws IOException {
     long node = hello.self().node();
     try {
-      local.admit(hello);
+      local.admit(hello, channel.remoteHost());
     } catch (RefusedException e) {
       refuse(channel, hello, e.refusal());
       return Optional.empty();

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.peer;
 
 import dev.kvorum.kvnode.heap.HeapShare;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.peer.PeerRefusal.Reason;
 import dev.kvorum.kvnode.tls.LiveTls;
 import java.util.Collection;
@@ -9,10 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
 
 /**
  * The state that all connections of this node share: its identity, which nodes it admits, and the
- * boots that it has seen of others.
+ * boots and running times that it has seen of others.
  *
  * <p>Anybody who reaches its port can send anything. So boots and removals that another node
  * reports count only on a connection that this node has dialed, to an address that it knows from
@@ -24,6 +27,9 @@ final class LocalNode {
   private final PeerEvents events;
   private final PeerCounters counters = new PeerCounters();
   private final Map<Long, Long> boots = new ConcurrentHashMap<>();
+  private final RunningTimes runningTimes = new RunningTimes();
+  private final long runId = ThreadLocalRandom.current().nextLong();
+  private final DiskCopies copies;
   private final ClusterMembership clusterMembership;
   private final Runnable suspended;
 
@@ -38,8 +44,10 @@ final class LocalNode {
   /**
    * @param suspended runs when another node has refused this one for good, on that connection's
    *     thread
+   * @param nanos a monotonic clock
    */
-  LocalNode(PeerSettings settings, PeerEvents events, Runnable suspended) {
+  LocalNode(PeerSettings settings, PeerEvents events, Runnable suspended, LongSupplier nanos) {
+    this.copies = new DiskCopies(nanos);
     this.settings = settings;
     this.events = events;
     this.suspended = suspended;
@@ -71,13 +79,36 @@ final class LocalNode {
 
   Hello hello(Hello.Purpose purpose, long expected) {
     var shown = new PeerIdentity(peerIdentity.node(), peerIdentity.cluster(), shownBoot);
-    return new Hello(shown, purpose, expected, settings.level(), listening);
+    Hello.Run run =
+        requiredLevel < FeatureLevel.RUNNING_TIMES
+            ? Hello.Run.UNTOLD
+            : new Hello.Run(runId, runningTimes.with(expected).shown());
+    return new Hello(shown, purpose, expected, settings.level(), listening, run);
+  }
+
+  /**
+   * Whether a hello still shows the running time that this node would show now. If not, its
+   * receiver may have seen the newer time first, on another connection, and its refusal means
+   * nothing.
+   */
+  boolean isCurrent(Hello sent) {
+    return sent.run().seconds() >= runningTimes.with(sent.expected()).shown();
+  }
+
+  RunningTimes runningTimes() {
+    return runningTimes;
+  }
+
+  DiskCopies copies() {
+    return copies;
   }
 
   /** Sets the ids of removed nodes, which are refused whatever boot they show. */
   void setRemovedNodes(Collection<Long> nodes) {
     removed = List.copyOf(nodes); // shares the map's immutable list
     boots.keySet().removeIf(this::isRemoved);
+    runningTimes.forget(removed);
+    copies.forget(removed);
   }
 
   boolean isRemoved(long node) {
@@ -99,14 +130,24 @@ final class LocalNode {
     return level >= requiredLevel;
   }
 
-  /** Throws the reason unless the node that sent this hello may talk to this one. */
-  void admit(Hello hello) throws RefusedException {
+  /**
+   * Throws the reason unless the node that sent this hello may talk to this one.
+   *
+   * @param host from which the hello has come
+   */
+  void admit(Hello hello, String host) throws RefusedException {
     PeerIdentity other = hello.self();
+    long secondsSeen = runningTimes.with(other.node()).seen();
     Optional<PeerRefusal> refusal =
         PeerAdmission.refusal(peerIdentity, hello, bootSeen(other.node()))
             .or(() -> removal(other.node()))
             .or(() -> oldLevel(hello))
-            .or(() -> suspension(hello));
+            .or(() -> PeerAdmission.oldDisk(peerIdentity, hello, secondsSeen))
+            .or(() -> suspension(hello))
+            .or(() -> copies.refusalOfSecond(hello, host));
+    if (refusal.filter(found -> found.reason() == Reason.OLD_BOOT).isPresent()) {
+      copies.refused(hello, host);
+    }
     if (refusal.isPresent()) {
       throw new RefusedException(refusal.get());
     }
@@ -124,6 +165,9 @@ final class LocalNode {
 
   /** One-shot requests are exempt: otherwise two suspended nodes would never let each other in. */
   private Optional<PeerRefusal> suspension(Hello hello) {
+    if (clusterMembership.hasWithdrawn()) {
+      return Optional.of(PeerAdmission.withdrawn(peerIdentity.node()));
+    }
     return clusterMembership.isSuspended() && hello.purpose() != Hello.Purpose.ONE_SHOT
         ? Optional.of(PeerAdmission.suspended(peerIdentity.node()))
         : Optional.empty();
@@ -133,6 +177,12 @@ final class LocalNode {
   void reached(PeerIdentity other) {
     recordBoot(other.node(), other.boot());
     clusterMembership.admitted(other.node());
+  }
+
+  /** The process that sent this hello has answered a ping, at an address that this node trusts. */
+  void answered(Hello hello, PeerAddress address, long runningSeconds) {
+    runningTimes.saw(hello.self().node(), runningSeconds);
+    copies.answered(hello, address);
   }
 
   /**

@@ -225,14 +225,7 @@ final class PeerAcceptor {
   /** Reports the dialing node's address, which finds a moved node faster than discovery. */
   private void tell(PeerChannel channel, Hello hello) {
     hello
-        .listening()
-        .map(
-            said ->
-                said.host().isEmpty() ? new PeerAddress(remoteHost(channel), said.port()) : said)
+        .listeningFrom(channel.remoteHost())
         .ifPresent(address -> neighbours.heard(hello.self(), address));
-  }
-
-  private static String remoteHost(PeerChannel channel) {
-    return channel.socket().getInetAddress().getHostAddress();
   }
 }

@@ -57,6 +57,36 @@ final class PeerAdmission {
     return Optional.empty();
   }
 
+  /**
+   * Refuses a node that shows a shorter running time than it has shown to this one before. A node
+   * that doesn't know whom it asks shows none.
+   */
+  static Optional<PeerRefusal> oldDisk(PeerIdentity self, Hello hello, long secondsSeen) {
+    if (hello.expected() != self.node() || hello.run().seconds() >= secondsSeen) {
+      return Optional.empty();
+    }
+    return refuse(
+        Reason.OLD_BOOT,
+        "node %s has already run for %d s longer than its disk knows: that disk is an old copy, let"
+            + " it join as a new node",
+        name(hello.self().node()),
+        secondsSeen - hello.run().seconds());
+  }
+
+  /** Uses a reason that every version treats as temporary. */
+  static PeerRefusal stillAnswers(long node, PeerAddress original) {
+    return new PeerRefusal(
+        Reason.OTHER,
+        "another process of node %s has just answered at %s".formatted(name(node), original));
+  }
+
+  static PeerRefusal clone(long node, PeerAddress original, String address) {
+    return new PeerRefusal(
+        Reason.OLD_BOOT,
+        "node %s still answers at %s: the disk at %s is a copy of its disk, let it join as a new node"
+            .formatted(name(node), original, address));
+  }
+
   static PeerRefusal removed(long node) {
     return new PeerRefusal(
         Reason.REMOVED,
@@ -89,6 +119,13 @@ final class PeerAdmission {
         Reason.OTHER,
         "node %s was refused by another, and waits until a majority lets it in"
             .formatted(name(node)));
+  }
+
+  /** Uses a reason that every version treats as temporary. */
+  static PeerRefusal withdrawn(long node) {
+    return new PeerRefusal(
+        Reason.OTHER,
+        "node %s runs on an old copy of its disk, and waits to be re-added".formatted(name(node)));
   }
 
   /** The refusal of a node that was already suspended before its start. */

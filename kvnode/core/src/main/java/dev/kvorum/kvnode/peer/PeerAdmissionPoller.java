@@ -88,7 +88,7 @@ final class PeerAdmissionPoller implements Runnable {
       if (there.node() != self.node() && there.cluster().equals(self.cluster())) {
         answers.merge(
             new InetSocketAddress(place.host(), place.port()),
-            new AdmissionAnswer(whose, there.node(), refusalAt(place)),
+            new AdmissionAnswer(whose, there.node(), refusalAt(place, there.node())),
             (one, other) -> one.place() == AdmissionAnswer.UNKNOWN_PLACE ? other : one);
       }
     } catch (IOException e) {
@@ -100,9 +100,9 @@ final class PeerAdmissionPoller implements Runnable {
     }
   }
 
-  private Optional<PeerRefusal> refusalAt(PeerAddress place) throws IOException {
+  private Optional<PeerRefusal> refusalAt(PeerAddress place, long node) throws IOException {
     try (PeerChannel channel = local.dialer().dial(place)) {
-      Handshake.ask(channel, local.hello(Hello.Purpose.ONE_SHOT, 0), local.limits());
+      Handshake.ask(channel, local.hello(Hello.Purpose.ONE_SHOT, node), local.limits());
       return Optional.empty();
     } catch (RefusedException e) {
       if (e.refusal().isForGood()) {

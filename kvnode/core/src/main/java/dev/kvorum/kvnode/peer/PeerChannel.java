@@ -109,6 +109,10 @@ final class PeerChannel implements ByteChannel {
   }
 
   /** For its addresses. */
+  String remoteHost() {
+    return socket().getInetAddress().getHostAddress();
+  }
+
   Socket socket() {
     return socket.channel().socket();
   }

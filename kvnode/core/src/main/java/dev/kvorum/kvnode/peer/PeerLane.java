@@ -56,6 +56,9 @@ final class PeerLane implements Runnable {
   private volatile LaneState state = new LaneState.Waiting();
   private volatile boolean stopped;
 
+  /** The hello of the other node, from the latest handshake that has opened this lane. */
+  private volatile Optional<Hello> greeting = Optional.empty();
+
   private volatile Optional<Retired> retired = Optional.empty();
   private volatile long nextRenewalNanos;
 
@@ -86,6 +89,13 @@ final class PeerLane implements Runnable {
     attempt
         .filter(now -> !hints.get().candidates().contains(now.address()))
         .ifPresent(Attempt::giveUp);
+  }
+
+  /** The other node has answered a ping. That counts only at an address that this node trusts. */
+  void answered(long runningSeconds) {
+    if (state instanceof LaneState.Open open && hints.get().known().contains(open.address())) {
+      local.answered(greeting.orElseThrow(), open.address(), runningSeconds);
+    }
   }
 
   /** Closes the connection; the lane dials again once this node may take part. */
@@ -162,6 +172,7 @@ final class PeerLane implements Runnable {
             .dial(address, purpose, each -> attempt = Optional.of(new Attempt(each, address)))) {
       Hello theirs = greet(channel, address, purpose);
       attempt = Optional.empty();
+      greeting = Optional.of(theirs);
       serve(open(channel), new LaneState.Open(address, theirs.level()));
     } catch (RefusedException e) {
       refused(address, e.refusal());
@@ -179,7 +190,7 @@ final class PeerLane implements Runnable {
     boolean known = hints.get().known().contains(address);
     Hello theirs = ask(channel, as, known);
     try {
-      checkAnswer(theirs);
+      checkAnswer(theirs, address);
       if (known) {
         local.reached(theirs.self());
       }
@@ -194,21 +205,22 @@ final class PeerLane implements Runnable {
    * @param known whether the address comes from the cluster map, the configuration or Kubernetes
    */
   private Hello ask(PeerChannel channel, Hello.Purpose as, boolean known) throws IOException {
+    Hello mine = local.hello(as, node);
     try {
-      return Handshake.ask(channel, local.hello(as, node), local.limits());
+      return Handshake.ask(channel, mine, local.limits());
     } catch (RefusedException e) {
-      if (known) {
+      if (known && local.isCurrent(mine)) {
         local.refusedBy(node, e.refusal());
       }
       throw e;
     }
   }
 
-  private void checkAnswer(Hello theirs) throws RefusedException {
+  private void checkAnswer(Hello theirs, PeerAddress address) throws RefusedException {
     if (theirs.self().node() != node) {
       throw new RefusedException(PeerAdmission.wrongNode(node, theirs.self().node()));
     }
-    local.admit(theirs);
+    local.admit(theirs, address.host());
   }
 
   /** If it fails, the current connection goes on. */
@@ -313,6 +325,7 @@ final class PeerLane implements Runnable {
     ended.close("this node closed the lane");
     closeRetired();
     state = new LaneState.Connecting(ended.end());
+    tell(local.copies()::disconnected);
     local.counters().lanesClosed.increment();
     log(Level.INFO, "peer lane closed", reached.address(), ended.end());
     tell(local.events()::closed);

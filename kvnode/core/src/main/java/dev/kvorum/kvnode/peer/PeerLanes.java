@@ -38,7 +38,7 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
       RequestHandler handler,
       RequestHandler oneShotHandler)
       throws IOException {
-    this.local = new LocalNode(settings, events, this::suspend);
+    this.local = new LocalNode(settings, events, this::suspend, System::nanoTime);
     this.acceptor =
         new PeerAcceptor(
             settings.bind(),
@@ -190,6 +190,28 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
   }
 
   @Override
+  public RunningTimes runningTimes() {
+    return local.runningTimes();
+  }
+
+  @Override
+  public void answered(long node, long runningSeconds) {
+    Optional.ofNullable(links.get(node)).ifPresent(link -> link.answered(runningSeconds));
+  }
+
+  @Override
+  public List<RefusedCopy> refusedCopies() {
+    return local.copies().refused();
+  }
+
+  @Override
+  public void withdraw() {
+    local.membership().withdraw();
+    admissionPoller.ifPresent(PeerAdmissionPoller::stop);
+    closeLanes();
+  }
+
+  @Override
   public void setAdmissionVoters(PeerAdmissionVoters now) {
     local.membership().setAdmissionVoters(now);
   }
@@ -288,12 +310,16 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
         () ->
             "this node is suspended until a majority of meta's voters lets it in because=\"%s\""
                 .formatted(suspension().orElse("")));
-    links.values().stream().flatMap(link -> link.lanes().stream()).forEach(PeerLane::suspend);
-    acceptor.suspend();
+    closeLanes();
     var poller =
         new PeerAdmissionPoller(local, this, this::addressesToPoll, suspensionStore, this::resume);
     admissionPoller = Optional.of(poller);
     Thread.ofPlatform().daemon().name("peer-admission").start(poller);
+  }
+
+  private void closeLanes() {
+    links.values().stream().flatMap(link -> link.lanes().stream()).forEach(PeerLane::suspend);
+    acceptor.suspend();
   }
 
   /** The addresses to ask whether this node may take part, each with its node. */

@@ -72,6 +72,11 @@ final class PeerLink {
     return () -> session.get().cancel(request);
   }
 
+  /** The other node has answered a ping, which takes the swift lane. */
+  void answered(long runningSeconds) {
+    swift.answered(runningSeconds);
+  }
+
   AddressHints hints() {
     return hints;
   }

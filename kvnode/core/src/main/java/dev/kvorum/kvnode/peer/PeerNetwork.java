@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.peer;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.UUID;
 
@@ -46,6 +47,22 @@ public interface PeerNetwork extends Peers, AddressBook, JoinTransport {
    * 3).
    */
   void expectBoot(long node, long boot);
+
+  /** The running times that this node and the others show each other (safety rule 3). */
+  RunningTimes runningTimes();
+
+  /**
+   * A node has answered a ping.
+   *
+   * @param runningSeconds the running time that it has shown; 0 below feature level 7
+   */
+  void answered(long node, long runningSeconds);
+
+  /** The copies of other nodes' disks that this node has refused lately. */
+  List<RefusedCopy> refusedCopies();
+
+  /** This node knows that its disk is an old copy: suspends it for good. */
+  void withdraw();
 
   /** The cluster map says that this node was removed: suspends it and asks the other nodes. */
   void suspendAsRemoved(String because);

@@ -29,8 +29,8 @@ public record PeerRefusal(Reason reason, String because) {
     /** The node claims the receiver's own id, as after a copy of its disk. */
     SAME_NODE(4),
     /**
-     * The boot counter is below one already seen: an old copy of the disk came back (safety rule
-     * 3).
+     * The node runs on a copy of a disk: its boot counter or its running time is below one already
+     * seen, or its original still answers (safety rules 3 and 3a).
      */
     OLD_BOOT(5),
     /** Sent by 0.1.0 only; later versions just close the connection. */

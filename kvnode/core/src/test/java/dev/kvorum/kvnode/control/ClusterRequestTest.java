@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.peer.Reply;
+import dev.kvorum.kvnode.peer.RunningTimes;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.NodePressure;
 import dev.kvorum.kvnode.shard.route.LocalShards;
@@ -105,6 +106,7 @@ class ClusterRequestTest {
             nodeReporter,
             NodePressure.withoutPeers(),
             new ClusterClock(Clock.SYSTEM, 1, ClusterClock.DEFAULT_OUTAGE_LIMIT),
+            new RunningTimes(),
             new JoinQueue(),
             (level, then, _) -> {
               prepared = level;

@@ -49,7 +49,8 @@ class HealthMonitorTest {
                 probedAt = nanos;
               },
               _ -> true,
-              () -> new HealthMonitor.Damage(List.of(), "", List.of())));
+              () -> new HealthMonitor.Damage(List.of(), "", List.of()),
+              List::of));
 
   @Test
   void aDiskHangsUntilItIsQuickAgain() {
@@ -101,7 +102,16 @@ class HealthMonitorTest {
     }
     var other =
         new NodeHealth(
-            1, Disk.OK, syncMillisOfOthers, 0, List.of(), List.of(), List.of(), "", List.of());
+            1,
+            Disk.OK,
+            syncMillisOfOthers,
+            0,
+            List.of(),
+            List.of(),
+            List.of(),
+            "",
+            List.of(),
+            List.of());
     monitor.answered(101, Optional.of(other));
     monitor.answered(102, Optional.of(other));
     monitor.tick(nanos);

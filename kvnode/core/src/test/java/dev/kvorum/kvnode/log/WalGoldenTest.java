@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -138,9 +139,13 @@ class WalGoldenTest {
             Optional.of("b4a1"),
             NodeIdentity.Run.RUNNING,
             NodeIdentity.Log.BEGUN,
-            FeatureLevel.FIRST);
+            FeatureLevel.FIRST,
+            Map.of());
     checkIdentity("node.json", identity);
     checkIdentity("node-level-2.json", identity.withLevel(2));
+    checkIdentity(
+        "node-level-7.json",
+        identity.withLevel(7).with(Map.of(-3L, new PeerTimes(120, 60), 5L, new PeerTimes(60, 0))));
   }
 
   private static void checkIdentity(String name, NodeIdentity identity) throws IOException {

@@ -152,6 +152,7 @@ class LossCommandTest {
         List.of(),
         List.of(damaged),
         fate.equals("log") ? "a segment" : "",
+        List.of(),
         List.of());
   }
 

@@ -62,6 +62,9 @@ class PeerAcceptorTest {
             Optional.empty(),
             HeapBudget.ofThisJvm());
     return new LocalNode(
-        settings, new SimulatedAdmission.Events(new SimulatedAdmission.Listener() {}), () -> {});
+        settings,
+        new SimulatedAdmission.Events(new SimulatedAdmission.Listener() {}),
+        () -> {},
+        System::nanoTime);
   }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 
 /** The production rules of admission for one simulated node, without sockets. */
 public final class SimulatedAdmission {
@@ -34,6 +35,7 @@ public final class SimulatedAdmission {
   }
 
   private final LocalNode local;
+  private final PeerAddress address;
   private final Listener listener;
 
   /** The answers of the current round, by address. */
@@ -42,20 +44,24 @@ public final class SimulatedAdmission {
   /**
    * @param level the newest feature level that the node supports
    */
-  public SimulatedAdmission(PeerIdentity self, int level, Listener listener) {
+  public SimulatedAdmission(
+      PeerIdentity self, PeerAddress address, int level, LongSupplier nanos, Listener listener) {
+    this.address = address;
     this.listener = listener;
     local =
         new LocalNode(
             new PeerSettings(
                 self,
-                new PeerAddress("simulated", 1),
+                address,
                 "",
                 level,
                 PeerLimits.DEFAULT,
                 Optional.empty(),
                 HeapBudget.ofThisJvm()),
             new Events(listener),
-            listener::suspended);
+            listener::suspended,
+            nanos);
+    local.listensOn(address.port());
   }
 
   /** Restores a suspension from before this start. */
@@ -101,7 +107,7 @@ public final class SimulatedAdmission {
   /** The refusal that a suspended node gets when it asks whether it would be admitted. */
   public Optional<PeerRefusal> refusal(SimulatedAdmission other) {
     try {
-      local.admit(other.local.hello(Hello.Purpose.ONE_SHOT, 0));
+      admit(other, Hello.Purpose.ONE_SHOT);
       return Optional.empty();
     } catch (RefusedException e) {
       return Optional.of(e.refusal());
@@ -112,18 +118,45 @@ public final class SimulatedAdmission {
   public boolean opensTo(SimulatedAdmission other) {
     long there = other.local.identity().node();
     try {
-      other.local.admit(local.hello(Hello.Purpose.SWIFT, there));
+      other.admit(this, Hello.Purpose.SWIFT);
     } catch (RefusedException e) {
       refusedAt(there, e.refusal());
       return false;
     }
     try {
-      local.admit(other.local.hello(Hello.Purpose.SWIFT, local.identity().node()));
+      admit(other, Hello.Purpose.SWIFT);
     } catch (RefusedException e) {
       return false; // the other only logs this, and gets the same answer when it dials
     }
     local.reached(other.local.hello(Hello.Purpose.SWIFT, 0).self());
     return true;
+  }
+
+  private void admit(SimulatedAdmission other, Hello.Purpose purpose) throws RefusedException {
+    local.admit(other.local.hello(purpose, local.identity().node()), other.address.host());
+  }
+
+  /** The other node has answered a ping on an open connection. */
+  public void answeredPing(SimulatedAdmission other, long runningSeconds) {
+    Hello hello = other.local.hello(Hello.Purpose.SWIFT, local.identity().node());
+    local.answered(hello, other.address, runningSeconds);
+  }
+
+  /** The connection to a node is closed. */
+  public void disconnected(long node) {
+    local.copies().disconnected(node);
+  }
+
+  public RunningTimes runningTimes() {
+    return local.runningTimes();
+  }
+
+  public List<RefusedCopy> refusedCopies() {
+    return local.copies().refused();
+  }
+
+  public void withdraw() {
+    local.membership().withdraw();
   }
 
   /** This node is refused at another node's address. */
@@ -145,7 +178,8 @@ public final class SimulatedAdmission {
               Hello.Purpose.SWIFT,
               local.identity().node(),
               as.local.level(),
-              Optional.empty()));
+              Optional.empty()),
+          "stranger");
     } catch (RefusedException e) {
       // Only the effect of its hello matters.
     }

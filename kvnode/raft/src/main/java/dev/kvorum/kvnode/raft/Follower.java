@@ -210,11 +210,6 @@ final class Follower implements Role {
   }
 
   private void recordLeader(Message.FromLeader fromLeader) {
-    Invariant.check(
-        leader == HardState.NOBODY || leader == fromLeader.route().from(),
-        "a term has one leader",
-        leader,
-        fromLeader.route().from());
     leader = fromLeader.route().from();
     quiet = false;
     replicaState.followsLeader();

@@ -67,9 +67,15 @@ public final class RaftCore {
     role.stalled(nanos);
   }
 
+  /**
+   * @throws Contradiction if the message proves that a disk has gone back
+   */
   public void receive(Message message) {
     if (message.route().to() != replicaState.id) {
       return; // addressed to a replica that this node held earlier (safety rule 2)
+    }
+    if (message instanceof Message.FromLeader fromLeader && message.term() >= term()) {
+      Contradiction.check(fromLeader, replicaState, leader());
     }
     switch (message) {
       case Message.PreVote request -> {

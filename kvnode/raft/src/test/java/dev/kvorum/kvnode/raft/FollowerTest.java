@@ -60,7 +60,7 @@ class FollowerTest {
   void aCommittedEntryIsNeverReplaced() {
     var coreDriver = CoreDriver.withLog(5, 1, 1);
     coreDriver.append(5, new LogPosition(2, 1), 2);
-    assertThrows(Invariant.Broken.class, () -> coreDriver.append(6, new LogPosition(1, 1), 0, 6));
+    assertThrows(Contradiction.class, () -> coreDriver.append(6, new LogPosition(1, 1), 0, 6));
   }
 
   @Test

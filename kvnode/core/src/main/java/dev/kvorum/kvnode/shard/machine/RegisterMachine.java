@@ -41,6 +41,9 @@ public final class RegisterMachine implements StateMachine {
   /** Changes only while {@link #published} is empty, where an answer depends on it. */
   private volatile RegisterState registerState = RegisterState.NEW;
 
+  /** Is set after {@link #registerState}, and read before it. 0 before the first epoch. */
+  private volatile long enteredEpoch;
+
   private volatile boolean hasHadRows;
 
   private final KeyJournal journal;
@@ -158,6 +161,7 @@ public final class RegisterMachine implements StateMachine {
       state = Optional.of(next);
       batch.put(EngineKeys.SHARD, next.encode());
       note(registerState.with(enter.deletions()), batch);
+      enteredEpoch = enter.epoch();
     }
     return done(enter.epoch());
   }
@@ -216,6 +220,7 @@ public final class RegisterMachine implements StateMachine {
     state = engine.get(EngineKeys.SHARD).map(ShardState::decode);
     registerState =
         engine.get(EngineKeys.REGISTERS).map(RegisterState::decode).orElse(RegisterState.NEW);
+    enteredEpoch = state.map(ShardState::epoch).orElse(0L);
     try (View view = engine.view();
         Cursor rows = view.scan(EngineKeys.data(KeyRange.ALL), Direction.FORWARD)) {
       hasHadRows = rows.hasNext();
@@ -251,6 +256,15 @@ public final class RegisterMachine implements StateMachine {
   /** Thread-safe. */
   public RegisterState registerState() {
     return registerState;
+  }
+
+  /**
+   * Whether this replica has missed deletions that its shard has forgotten by these bounds. A
+   * replica that has entered no epoch has no value that could come back. Thread-safe.
+   */
+  public boolean hasMissedDeletions(DeletionBounds bounds) {
+    long epoch = enteredEpoch;
+    return epoch > 0 && registerState.lacksDeletionsUpTo(bounds.forgotten(), epoch);
   }
 
   @Override

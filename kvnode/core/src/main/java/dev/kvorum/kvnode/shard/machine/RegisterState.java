@@ -21,6 +21,17 @@ public record RegisterState(
 
   private static final byte FORMAT = 1;
 
+  /**
+   * Whether a replica with this state lacks deletions up to a version that its shard has forgotten.
+   * Before a shard forgets deletions, each of its replicas has compared its keys with all others,
+   * in the last epoch in which these versions were closed (rule L9).
+   *
+   * @param epoch the replica's own
+   */
+  boolean lacksDeletionsUpTo(long forgotten, long epoch) {
+    return bounds.forgotten() < forgotten && (bounds.closed() < forgotten || wholeEpoch != epoch);
+  }
+
   RegisterState with(DeletionBounds changed) {
     return new RegisterState(comparedEpoch, wholeEpoch, deletions, changed);
   }

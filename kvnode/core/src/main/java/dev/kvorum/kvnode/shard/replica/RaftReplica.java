@@ -286,6 +286,11 @@ public final class RaftReplica {
     return published.isEngineFree() && !inbox.isClosed();
   }
 
+  /** Whether it must not serve, because a disk has gone back: see {@link Contradictions}. */
+  public boolean isStopped() {
+    return driver.isStopped();
+  }
+
   /** Whether it was opened without its state, and has not installed a snapshot since. */
   public boolean isStateMissing() {
     return published.isStateMissing();

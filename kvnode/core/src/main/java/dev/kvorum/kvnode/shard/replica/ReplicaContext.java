@@ -27,6 +27,7 @@ import java.util.function.LongPredicate;
  * @param damage that the engines have met
  * @param events logs what happens to the shards
  * @param comparisons takes the views that are compared
+ * @param contradictions stop the replicas that an old copy of a disk has harmed
  */
 public record ReplicaContext(
     Clock clock,
@@ -48,7 +49,8 @@ public record ReplicaContext(
     RunningTime runningTime,
     DamageReports damage,
     EventLog events,
-    ComparisonListener comparisons) {
+    ComparisonListener comparisons,
+    Contradictions contradictions) {
 
   /** Makes what replicas share only among themselves. */
   public ReplicaContext(
@@ -85,7 +87,8 @@ public record ReplicaContext(
         new RunningTime(clock.nanos()),
         new DamageReports(),
         events,
-        comparisons);
+        comparisons,
+        new Contradictions());
   }
 
   /** Sends a message to the node of its target replica, if the map knows one. */

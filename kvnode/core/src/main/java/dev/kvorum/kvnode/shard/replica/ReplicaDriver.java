@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.shard.replica;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.LogBase;
 import dev.kvorum.kvnode.log.WalAppend;
+import dev.kvorum.kvnode.raft.Contradiction;
 import dev.kvorum.kvnode.raft.Effects;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftCore;
@@ -150,6 +151,11 @@ final class ReplicaDriver {
   /** Thread-safe. */
   boolean isSealed() {
     return isSealed;
+  }
+
+  /** See {@link Contradictions}. Thread-safe. */
+  boolean isStopped() {
+    return context.contradictions().stops(options.shard());
   }
 
   /** See {@link RaftReplica#isComplete}. Thread-safe. */
@@ -379,6 +385,7 @@ final class ReplicaDriver {
         inbox.requestTaken();
         prove(read, now);
       }
+      case ReplicaInput.Received(Message message) when isStopped() -> inbound.handled(message);
       case ReplicaInput.Received(Message.SnapshotReply reply) -> outgoing.replied(reply, core);
       case ReplicaInput.Received(Message.CatchingUp notice) -> outgoing.heard(notice, core);
       // Its sender may no longer lead. The core would drop the chunk, or put elections off for it.
@@ -390,16 +397,24 @@ final class ReplicaDriver {
         inbound.handled(append);
         notices.received(append, now);
         if (missingState.admits(append, now) && admission.admits(append, core, now)) {
-          core.receive(append);
+          receive(append);
         }
       }
       case ReplicaInput.Received(Message message) -> {
         inbound.handled(message);
-        core.receive(message);
+        receive(message);
       }
       case ReplicaInput.Persisted(Effects.Persist persist) -> persisted(persist);
       case ReplicaInput.Task(var action) -> action.accept(core);
       case ReplicaInput.HoldStep(var step) -> step.accept(hold, now);
+    }
+  }
+
+  private void receive(Message message) {
+    try {
+      core.receive(message);
+    } catch (Contradiction e) {
+      context.contradictions().found(options.shard(), e);
     }
   }
 

@@ -395,6 +395,10 @@ public final class LocalShard implements Shard {
    */
   void requestPermission(
       Consistency consistency, long deadlineNanos, Consumer<ReadPermission> end) {
+    if (replica.isStopped()) {
+      end.accept(new ReadPermission.Refused(new Outcome.NoLeader()));
+      return;
+    }
     switch (consistency) {
       case Consistency.Linearizable _ ->
           proveLeadership(PendingRead.Proof.ROUND, deadlineNanos, end);

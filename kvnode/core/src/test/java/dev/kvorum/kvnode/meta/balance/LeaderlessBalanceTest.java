@@ -192,7 +192,16 @@ class LeaderlessBalanceTest {
     cluster.health.put(
         LOST,
         new NodeHealth(
-            0, NodeHealth.Disk.OK, 0, 0, List.of(), List.of(), List.of(damage), "", List.of()));
+            0,
+            NodeHealth.Disk.OK,
+            0,
+            0,
+            List.of(),
+            List.of(),
+            List.of(damage),
+            "",
+            List.of(),
+            List.of()));
     return replica;
   }
 

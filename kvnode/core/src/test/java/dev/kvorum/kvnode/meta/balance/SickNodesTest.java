@@ -96,7 +96,9 @@ class SickNodesTest {
     cluster.assertNoStep();
     long move = cluster.state.moveOf(SHARD).orElseThrow().id();
     cluster.health.put(
-        102L, new NodeHealth(0, Disk.OK, 0, 0, List.of(), List.of(), List.of(), "", List.of(move)));
+        102L,
+        new NodeHealth(
+            0, Disk.OK, 0, 0, List.of(), List.of(), List.of(), "", List.of(move), List.of()));
     cluster.next(OperationCommand.Rebuilt.class);
     assertEquals(before.replicas(), cluster.shard(SHARD).replicas());
     assertEquals(List.of(), cluster.state.operations());
@@ -124,7 +126,8 @@ class SickNodesTest {
   }
 
   private static NodeHealth health(Disk disk, List<Long> cutOffFrom, String logDamage) {
-    return new NodeHealth(0, disk, 0, 0, List.of(), cutOffFrom, List.of(), logDamage, List.of());
+    return new NodeHealth(
+        0, disk, 0, 0, List.of(), cutOffFrom, List.of(), logDamage, List.of(), List.of());
   }
 
   private void damageLog(long node) {

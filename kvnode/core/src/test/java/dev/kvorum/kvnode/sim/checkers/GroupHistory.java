@@ -98,6 +98,7 @@ public final class GroupHistory {
   private final Set<Long> withoutOutcome = new HashSet<>();
   private final TreeMap<Long, Long> leaderOfTerm = new TreeMap<>();
   private final Map<Long, Granted> leases = new HashMap<>();
+  private boolean mayFork;
 
   GroupHistory(long shard, RunTotals runTotals, KeyHistory keys) {
     this.shard = shard;
@@ -117,7 +118,17 @@ public final class GroupHistory {
     return leaderOfTerm.size();
   }
 
+  /** Stops the checks: an old copy of a disk that nobody could recognize is about to vote. */
+  public void allowFork() {
+    mayFork = true;
+    leaderOfTerm.clear();
+  }
+
   void leads(long replica, RaftStatus status) {
+    if (mayFork) {
+      leaderOfTerm.put(status.term(), replica);
+      return;
+    }
     Long other = leaderOfTerm.putIfAbsent(status.term(), replica);
     SimFailure.check(
         other == null || other == replica,
@@ -166,7 +177,7 @@ public final class GroupHistory {
   void follows(long replica, RaftStatus status) {
     Long leader = leaderOfTerm.get(status.term());
     SimFailure.check(
-        leader == null || leader == status.leader(),
+        mayFork || leader == null || leader == status.leader(),
         "all follow one leader",
         shard,
         replica,
@@ -187,6 +198,9 @@ public final class GroupHistory {
   }
 
   void applied(long replica, Entry entry, WriteResult end, boolean asked) {
+    if (mayFork) {
+      return;
+    }
     var seen =
         new Committed(
             entry.term(),

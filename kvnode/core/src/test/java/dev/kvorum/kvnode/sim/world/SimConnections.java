@@ -65,6 +65,7 @@ final class SimConnections {
   /** The next message to that node opens a new connection. */
   void broke(long node) {
     open.removeIf(other -> other.node().id() == node);
+    self.admission().disconnected(node);
   }
 
   /** Both ends lose the connection. They connect again, and learn why they are refused. */

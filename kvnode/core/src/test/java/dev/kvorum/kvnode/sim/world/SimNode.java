@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.node.NodeComponents;
 import dev.kvorum.kvnode.peer.PeerAddress;
+import dev.kvorum.kvnode.peer.RefusedCopy;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.LocalShards;
@@ -37,6 +38,8 @@ import java.util.function.Consumer;
  * one run of it (its life), and are dropped when it dies.
  */
 public final class SimNode {
+
+  static final String IMAGES_RESTORED = "disks put back to an image";
 
   public enum State {
     DOWN,
@@ -322,6 +325,10 @@ public final class SimNode {
     }
   }
 
+  public List<RefusedCopy> refusedCopies() {
+    return process.orElseThrow().admission().refusedCopies();
+  }
+
   public boolean isOldCopy() {
     return oldCopy;
   }
@@ -365,6 +372,7 @@ public final class SimNode {
     engines.restore(image.engines());
     id = image.node();
     oldCopy = true;
+    context.totals().count(IMAGES_RESTORED);
     durabilityChecker.forget();
     logDamage.forget();
   }

@@ -6,10 +6,13 @@ import dev.kvorum.kvnode.peer.PeerNetwork;
 import dev.kvorum.kvnode.peer.PeerResponseHandler;
 import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.PendingRequest;
+import dev.kvorum.kvnode.peer.RefusedCopy;
+import dev.kvorum.kvnode.peer.RunningTimes;
 import dev.kvorum.kvnode.peer.SimulatedAdmission;
 import dev.kvorum.kvnode.peer.SuspensionStore;
 import dev.kvorum.kvnode.raft.Message;
 import java.util.Collection;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.UUID;
 
@@ -91,6 +94,29 @@ final class SimPeers implements PeerNetwork {
   @Override
   public void expectBoot(long other, long boot) {
     admission.expectBoot(other, boot);
+  }
+
+  @Override
+  public RunningTimes runningTimes() {
+    return admission.runningTimes();
+  }
+
+  @Override
+  public void answered(long other, long runningSeconds) {
+    connections
+        .with(other)
+        .ifPresent(process -> admission.answeredPing(process.admission(), runningSeconds));
+  }
+
+  @Override
+  public List<RefusedCopy> refusedCopies() {
+    return admission.refusedCopies();
+  }
+
+  @Override
+  public void withdraw() {
+    admission.withdraw();
+    node.becameSuspended();
   }
 
   @Override

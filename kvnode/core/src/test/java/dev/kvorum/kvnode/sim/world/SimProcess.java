@@ -92,7 +92,13 @@ final class SimProcess implements SimPlatform.Host {
     var self =
         new PeerIdentity(
             identity.nodeId(), identity.clusterId().map(UUID::fromString), identity.bootCounter());
-    admission = new SimulatedAdmission(self, node.level(), new SimSuspension(context, this));
+    admission =
+        new SimulatedAdmission(
+            self,
+            node.address(),
+            node.level(),
+            node.clock()::nanos,
+            new SimSuspension(context, this));
     platform = new SimPlatform(context, node, this, random);
     var repairs =
         new RepairPolicy(
@@ -233,6 +239,9 @@ final class SimProcess implements SimPlatform.Host {
   boolean connectsTo(SimProcess other) {
     if (isSuspended() || other.isSuspended()) {
       return false;
+    }
+    if (connections.with(other.node.id()).isEmpty()) {
+      connections.broke(other.node.id()); // a real node dials only when it has noticed that
     }
     if (!connections.has(other) && !other.node.isAway() && admission.opensTo(other.admission)) {
       connections.add(other);
@@ -378,6 +387,11 @@ final class SimProcess implements SimPlatform.Host {
     runReplicas(replicaTurns.ofTick(node.clock().nanos()));
     core.tick(node.clock().nanos());
     map().ifPresent(context.history()::knows);
+    List<Long> forked = local().health().own().forked();
+    SimFailure.check(
+        forked.isEmpty() || context.totals().counted(SimNode.IMAGES_RESTORED) > 0,
+        "only an old copy of a disk makes replicas contradict each other",
+        forked);
     watchLeases();
     joinClient.ifPresent(client -> client.tick(node.clock().nanos()));
     walTurn();

@@ -28,6 +28,12 @@ record SimTermination(
   }
 
   @Override
+  public void lostWrites(String because) {
+    SimFailure.check(node.isOldCopy(), "only an old copy of a disk has lost writes", because);
+    markDiskAndDie(DiskMembership::markOutdated, "old disks given up");
+  }
+
+  @Override
   public void removed(String because) {
     SimFailure.check(
         context.history().hasRemoved(node.id()) || isEmptyAndDeceived(),

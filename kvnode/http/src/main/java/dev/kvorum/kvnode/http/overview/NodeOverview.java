@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.kvorum.kvnode.health.TimeStatus;
 import dev.kvorum.kvnode.http.metrics.LoadSample;
+import dev.kvorum.kvnode.peer.RefusedCopy;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,6 +40,7 @@ record NodeOverview(
    * @param replicas by shard
    * @param sweepAgeMillis by shard, of the leaderless replicas that have swept
    * @param time one, or none from a node before 0.6.0
+   * @param refusedCopies none from a node before 0.7.0
    */
   record Status(
       String name,
@@ -54,7 +56,8 @@ record NodeOverview(
       Map<Long, Long> silentMillis,
       Map<Long, Replica> replicas,
       Map<Long, Long> sweepAgeMillis,
-      @JsonSetter(nulls = Nulls.AS_EMPTY) List<TimeStatus> time) {}
+      @JsonSetter(nulls = Nulls.AS_EMPTY) List<TimeStatus> time,
+      @JsonSetter(nulls = Nulls.AS_EMPTY) List<RefusedCopy> refusedCopies) {}
 
   /**
    * @param problem why the node can't use its files; empty if it can

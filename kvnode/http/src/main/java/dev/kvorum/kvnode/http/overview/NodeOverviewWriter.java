@@ -91,7 +91,8 @@ final class NodeOverviewWriter {
         silent,
         replicas,
         sweepAges,
-        List.of(source.time()));
+        List.of(source.time()),
+        source.refusedCopies());
   }
 
   private NodeOverview.Replica replica(ShardStatus shard, ReplicaStatus local) {

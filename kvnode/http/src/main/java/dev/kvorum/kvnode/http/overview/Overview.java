@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardLoss;
+import dev.kvorum.kvnode.peer.RefusedCopy;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -62,6 +63,7 @@ record Overview(
    */
   boolean isDown(OverviewNode node) {
     return node.isSilent()
+        && refusedCopyOf(node).filter(copy -> !copy.isClone()).isEmpty()
         && !(node.info().state().isDead() && !ShardLoss.mayReturn(state, node.info()))
         && !node.healthOrSound().isStarved()
         && nodes.stream()
@@ -70,6 +72,15 @@ record Overview(
                     other.healthOrSound().cutOffFrom().contains(node.id())
                         || !other.isSilent()
                             && other.info().address().equals(node.info().address()));
+  }
+
+  /** The copy of a node's disk that another node has refused, with its original if one has run. */
+  Optional<RefusedCopy> refusedCopyOf(OverviewNode node) {
+    return nodes.stream()
+        .flatMap(other -> other.status().stream())
+        .flatMap(status -> status.refusedCopies().stream())
+        .filter(copy -> copy.node() == node.id())
+        .max(Comparator.comparing(RefusedCopy::isClone));
   }
 
   /** Those that own keys, and meta. */

@@ -102,7 +102,7 @@ record ShardWarnings(Overview overview, Runbook runbook) {
   /** A node with an empty disk can't join a cluster without a quorum, so it seems silent too. */
   private static Step withSalvage(Step bringBack) {
     return new Step(
-        "The cluster has no quorum. If most nodes have lost their disks, keep the other disks, and follow docs/operate/disaster-recovery.md. "
+        "The cluster has no quorum. If most nodes have lost their disks or run on old copies of them, keep all disks, and follow docs/operate/disaster-recovery.md. "
             + bringBack.text(),
         bringBack.command());
   }

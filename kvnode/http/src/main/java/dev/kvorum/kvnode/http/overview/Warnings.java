@@ -24,6 +24,7 @@ record Warnings(Overview overview, Runbook runbook, ComparisonSummary comparison
   /** The worst first. */
   List<Warning> all() {
     return Stream.of(
+            new DiskCopyWarnings(overview).all(),
             new SicknessWarnings(overview, runbook).all(),
             new ShardWarnings(overview, runbook).all(),
             new NodeWarnings(overview, runbook).all(),

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.health.TimeStatus;
 import dev.kvorum.kvnode.overview.Deployment;
 import dev.kvorum.kvnode.overview.OverviewRequest;
 import dev.kvorum.kvnode.overview.OverviewSource;
+import dev.kvorum.kvnode.peer.RefusedCopy;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.FakeClock;
 import dev.kvorum.kvnode.shard.replica.RecentEvents;
@@ -55,6 +56,11 @@ public final class FakeOverviewSource implements OverviewSource {
   @Override
   public RecentEvents events() {
     return events;
+  }
+
+  @Override
+  public List<RefusedCopy> refusedCopies() {
+    return List.of();
   }
 
   @Override

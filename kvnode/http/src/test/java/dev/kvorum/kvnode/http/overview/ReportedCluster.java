@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.overview.Deployment;
+import dev.kvorum.kvnode.peer.RefusedCopy;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import java.util.HashMap;
 import java.util.List;
@@ -50,6 +51,7 @@ final class ReportedCluster {
     List<NodeOverview.Certificate> certificate = List.of();
     boolean plainCuts;
     List<TimeStatus> time = List.of();
+    List<RefusedCopy> refusedCopies = List.of();
     NodeHealth health = NodeHealth.SOUND;
     LoadSample lastMinute = LoadSample.EMPTY;
     Map<Long, Long> silentMillis = Map.of();
@@ -83,7 +85,8 @@ final class ReportedCluster {
           silentMillis,
           replicas,
           Map.of(),
-          time);
+          time,
+          refusedCopies);
     }
   }
 

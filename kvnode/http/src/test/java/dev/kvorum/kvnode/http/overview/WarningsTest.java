@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http.overview;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.Checkout;
@@ -21,6 +22,7 @@ import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.status.ComparisonSummary;
 import dev.kvorum.kvnode.overview.Deployment;
+import dev.kvorum.kvnode.peer.RefusedCopy;
 import dev.kvorum.kvnode.shard.replica.CopyProgress;
 import dev.kvorum.kvnode.shard.replica.CopyProgress.Kind;
 import java.io.IOException;
@@ -61,6 +63,53 @@ class WarningsTest {
         overview.nodes().stream()
             .map(node -> OverviewNodeJson.of(node, overview, List.of()).has("replaced"))
             .toList());
+  }
+
+  @Test
+  void aCloneIsNamedWithBothAddresses() {
+    cluster.node(1).refusedCopies = List.of(new RefusedCopy(3, "10.0.0.9:7083", ""));
+    cluster.node(2).refusedCopies = List.of(new RefusedCopy(3, "10.0.0.9:7083", "10.0.0.3:7083"));
+    assertEquals(
+        List.of(
+            "WARNING KvorumNodeCloned [] [3] A process at 10.0.0.9:7083 has a copy of the disk of node3, which runs at 10.0.0.3:7083."),
+        lines());
+  }
+
+  @Test
+  void anOldDiskIsNotCalledSilentAndLeadsToTheSalvageOnlyWithoutAQuorum() {
+    cluster.node(3).state = State.SILENT;
+    cluster.node(2).refusedCopies = List.of(new RefusedCopy(3, "10.0.0.3:7083", ""));
+    assertEquals(
+        List.of(
+            "WARNING KvorumDiskOutdated [0, 1] [3] node3 is refused, because it runs on an old copy of its disk at 10.0.0.3:7083.",
+            "WARNING KvorumShardAtRisk [0, 1] [3] 2 of 2 shards have no replica to spare."),
+        lines());
+    assertFalse(warnings().all().getFirst().next().text().contains("salvage"));
+    cluster.node(1).state = State.SILENT;
+    cluster.node(2).knows(1, 0, Map.of());
+    assertTrue(lines().getFirst().startsWith("CRITICAL KvorumDiskOutdated"), lines()::toString);
+    assertTrue(warnings().all().getFirst().next().text().contains("kv backup salvage"));
+  }
+
+  @Test
+  void replicasThatContradictEachOtherLeadToTheSalvage() {
+    cluster.node(3).health =
+        new NodeHealth(
+            1,
+            NodeHealth.Disk.OK,
+            0,
+            0,
+            List.of(),
+            List.of(),
+            List.of(),
+            "",
+            List.of(),
+            List.of(1L));
+    assertEquals(
+        List.of(
+            "CRITICAL KvorumReplicasContradict [1] [3] node3 has another history of 1 shard than the other replicas, so these replicas have stopped serving."),
+        lines());
+    assertTrue(warnings().all().getFirst().next().text().contains("kv backup salvage"));
   }
 
   @Test
@@ -194,7 +243,16 @@ class WarningsTest {
         new NodeHealth.DamagedReplica(replica, 1, false, NodeHealth.Repair.TOO_OFTEN, "a bit");
     cluster.node(3).health =
         new NodeHealth(
-            1, NodeHealth.Disk.OK, 0, 0, List.of(), List.of(), List.of(damaged), "", List.of());
+            1,
+            NodeHealth.Disk.OK,
+            0,
+            0,
+            List.of(),
+            List.of(),
+            List.of(damaged),
+            "",
+            List.of(),
+            List.of());
     assertEquals(
         List.of(
             "WARNING KvorumDataDamaged [1] [3] node3 has 1 damaged replica.",
@@ -203,10 +261,28 @@ class WarningsTest {
     assertEquals("kubectl -n shop exec node2 -- kv shards replace 1 --node 3", command());
     cluster.node(1).health =
         new NodeHealth(
-            1, NodeHealth.Disk.HUNG, 9_000, 80, List.of(), List.of(), List.of(), "", List.of());
+            1,
+            NodeHealth.Disk.HUNG,
+            9_000,
+            80,
+            List.of(),
+            List.of(),
+            List.of(),
+            "",
+            List.of(),
+            List.of());
     cluster.node(2).health =
         new NodeHealth(
-            1, NodeHealth.Disk.OK, 0, 0, List.of(), List.of(3L), List.of(), "", List.of());
+            1,
+            NodeHealth.Disk.OK,
+            0,
+            0,
+            List.of(),
+            List.of(3L),
+            List.of(),
+            "",
+            List.of(),
+            List.of());
     cluster.node(3).state = State.SILENT;
     assertTrue(
         lines()
@@ -224,7 +300,16 @@ class WarningsTest {
   void aLinkThatWorksAgainIsNotBroken() {
     cluster.node(2).health =
         new NodeHealth(
-            1, NodeHealth.Disk.OK, 0, 0, List.of(3L), List.of(3L), List.of(), "", List.of());
+            1,
+            NodeHealth.Disk.OK,
+            0,
+            0,
+            List.of(3L),
+            List.of(3L),
+            List.of(),
+            "",
+            List.of(),
+            List.of());
 
     assertEquals(List.of(), lines());
   }
@@ -237,7 +322,16 @@ class WarningsTest {
           new NodeHealth.DamagedReplica(replica, 1, false, NodeHealth.Repair.AUTOMATIC, "a bit");
       cluster.node(node).health =
           new NodeHealth(
-              1, NodeHealth.Disk.OK, 0, 0, List.of(), List.of(), List.of(damaged), "", List.of());
+              1,
+              NodeHealth.Disk.OK,
+              0,
+              0,
+              List.of(),
+              List.of(),
+              List.of(damaged),
+              "",
+              List.of(),
+              List.of());
     }
 
     List<String> steps = warnings().all().stream().map(each -> each.next().text()).toList();

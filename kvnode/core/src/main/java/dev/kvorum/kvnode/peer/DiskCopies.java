@@ -1,0 +1,124 @@
+package dev.kvorum.kvnode.peer;
+
+import dev.kvorum.kvnode.text.PrintableText;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * Keeps a second process out while the first one with the same node id answers (safety rule 3a),
+ * and remembers the refused copies of disks for the status. Thread-safe.
+ *
+ * <p>A node that has restarted also looks like a second process, as long as its connections are not
+ * seen to be closed. So a second process only has to wait at first. It is refused for good once the
+ * first process has answered a ping that was sent after the second one had appeared.
+ */
+final class DiskCopies {
+
+  /** A node that answers does so twice a second. */
+  private static final long ANSWER_NANOS = Duration.ofSeconds(3).toNanos();
+
+  /** A node has one ping under way to each other node, so the second answer is to a later ping. */
+  private static final int ANSWERS_AS_PROOF = 2;
+
+  /** A refused clone soon stops trying. The status names it for this long after its last try. */
+  private static final long CLONE_SHOWN_NANOS = Duration.ofMinutes(15).toNanos();
+
+  /**
+   * The process that answers for a node, with the number of its answers and the time of the last.
+   */
+  private record Original(Hello hello, PeerAddress address, long answers, long atNanos) {}
+
+  /** A second process, and how often the original had answered when it appeared. */
+  private record Rival(Hello hello, long answersBefore) {}
+
+  private record Refusal(RefusedCopy copy, long atNanos) {}
+
+  private final LongSupplier nanos;
+  private final Map<Long, Original> originals = new HashMap<>();
+  private final Map<Long, Rival> rivals = new HashMap<>();
+  private final Map<Long, Refusal> refusals = new HashMap<>();
+
+  DiskCopies(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
+
+  /** The process that sent this hello has answered a ping, at an address that this node trusts. */
+  synchronized void answered(Hello hello, PeerAddress address) {
+    long node = hello.self().node();
+    long answers = Optional.ofNullable(originals.get(node)).map(Original::answers).orElse(0L);
+    originals.put(node, new Original(hello, address, answers + 1, nanos.getAsLong()));
+    if (refusals.containsKey(node) && !refusals.get(node).copy().isClone()) {
+      refusals.remove(node); // the node has its own disk again
+    }
+  }
+
+  /** The connection on which a node has answered is closed. */
+  synchronized void disconnected(long node) {
+    originals.remove(node);
+    rivals.remove(node);
+  }
+
+  /**
+   * The reason to refuse a process while another one answers for its node.
+   *
+   * @param host from which the hello has come
+   */
+  synchronized Optional<PeerRefusal> refusalOfSecond(Hello hello, String host) {
+    long node = hello.self().node();
+    return originalBeside(hello)
+        .map(
+            original -> {
+              Rival rival = rivals.get(node);
+              if (rival == null || !rival.hello().isOfSameProcess(hello)) {
+                rival = new Rival(hello, original.answers());
+                rivals.put(node, rival);
+              }
+              return original.answers() - rival.answersBefore() < ANSWERS_AS_PROOF
+                  ? PeerAdmission.stillAnswers(node, original.address())
+                  : PeerAdmission.clone(node, original.address(), addressOf(hello, host));
+            });
+  }
+
+  /** This node has refused a process for good, as a copy of a disk. */
+  synchronized void refused(Hello hello, String host) {
+    long node = hello.self().node();
+    String original = originalBeside(hello).map(found -> found.address().toString()).orElse("");
+    var copy = new RefusedCopy(node, addressOf(hello, host), original);
+    refusals.put(node, new Refusal(copy, nanos.getAsLong()));
+  }
+
+  synchronized List<RefusedCopy> refused() {
+    long now = nanos.getAsLong();
+    refusals
+        .values()
+        .removeIf(each -> each.copy().isClone() && now - each.atNanos() > CLONE_SHOWN_NANOS);
+    return refusals.values().stream().map(Refusal::copy).toList();
+  }
+
+  synchronized void forget(Collection<Long> removedNodes) {
+    refusals.keySet().removeIf(removedNodes::contains);
+  }
+
+  private Optional<Original> originalBeside(Hello hello) {
+    return Optional.ofNullable(originals.get(hello.self().node()))
+        .filter(original -> nanos.getAsLong() - original.atNanos() < ANSWER_NANOS)
+        .filter(original -> !original.hello().isOfSameProcess(hello));
+  }
+
+  /** A cloned machine may announce the address of its original, which doesn't help to find it. */
+  private String addressOf(Hello hello, String host) {
+    Optional<PeerAddress> ofOriginal = originalBeside(hello).map(Original::address);
+    return hello
+        .listeningFrom(host)
+        .map(
+            said ->
+                ofOriginal.equals(Optional.of(said)) ? new PeerAddress(host, said.port()) : said)
+        .map(address -> PrintableText.escaped(address.toString()))
+        .orElse(host);
+  }
+}

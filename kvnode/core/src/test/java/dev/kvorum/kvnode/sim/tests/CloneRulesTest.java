@@ -1,0 +1,94 @@
+package dev.kvorum.kvnode.sim.tests;
+
+import static dev.kvorum.kvnode.sim.tests.Commands.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.peer.RefusedCopy;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.sim.world.DiskImage;
+import dev.kvorum.kvnode.sim.world.SimNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A second process with the id of a node that still runs: safety rule 3a. */
+@Tag("gate")
+class CloneRulesTest {
+
+  /** When the disk was copied. */
+  enum Copied {
+    JUST_NOW,
+    MINUTES_AGO,
+    /** The clone then has the boot counter of its original. */
+    BEFORE_THE_LAST_START
+  }
+
+  record Case(Copied copied, int level) {}
+
+  static Stream<Case> cases() {
+    return Stream.of(
+        new Case(Copied.JUST_NOW, FeatureLevel.RUNNING_TIMES - 1),
+        new Case(Copied.JUST_NOW, FeatureLevel.NEWEST),
+        new Case(Copied.MINUTES_AGO, FeatureLevel.NEWEST),
+        new Case(Copied.BEFORE_THE_LAST_START, FeatureLevel.NEWEST));
+  }
+
+  /** Otherwise the clone's higher boot counter makes the others refuse the original for good. */
+  @ParameterizedTest
+  @MethodSource("cases")
+  void rule3a_aCloneNeverEvictsItsOriginal(Case drawn) {
+    try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
+      cluster.raiseLevelTo(drawn.level());
+      SimNode original = cluster.node(2);
+      cluster.pass(2_000);
+      DiskImage image = original.image();
+      if (drawn.copied() == Copied.BEFORE_THE_LAST_START) {
+        cluster.kill(original);
+        cluster.boot(original);
+      }
+      cluster.pass(drawn.copied() == Copied.MINUTES_AGO ? 130_000 : 2_000);
+      SimNode clone = cluster.add();
+      clone.restore(image);
+      cluster.boot(clone);
+
+      cluster.until("the clone is given up", () -> !clone.runs() || original.isSuspended());
+
+      assertEquals(SimNode.State.UP, original.state());
+      var named =
+          new RefusedCopy(original.id(), clone.address().toString(), original.address().toString());
+      assertEquals(List.of(named), cluster.node(0).refusedCopies());
+      cluster.network().disconnect(cluster.node(0), original);
+      cluster.kill(cluster.node(1));
+      cluster.pass(2_000);
+      assertInstanceOf(Outcome.Created.class, cluster.write(put("k", "needs the original")));
+    }
+  }
+
+  /** Its peers have not seen the connections of its earlier process end. */
+  @Test
+  void rule3a_aNodeThatMovesWithItsDiskIsNoClone() {
+    try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
+      cluster.raiseLevel();
+      SimNode former = cluster.node(2);
+      cluster.pass(2_000);
+      former.pause(Duration.ofHours(1).toNanos());
+      SimNode moved = cluster.add();
+      moved.restore(former.image());
+      cluster.boot(moved);
+      cluster.pass(4_000);
+      cluster.kill(former);
+      cluster.write(put("k", "v"));
+      cluster.pass(1_000);
+
+      assertInstanceOf(Outcome.Found.class, cluster.readLocally(moved, "k"));
+      assertEquals(0, cluster.totals().counted("old disks refused"));
+      assertEquals(List.of(), cluster.node(0).refusedCopies());
+    }
+  }
+}

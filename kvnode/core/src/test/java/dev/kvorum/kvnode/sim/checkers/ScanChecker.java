@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.clients.BatchClient;
 import dev.kvorum.kvnode.sim.clients.CutClient;
+import dev.kvorum.kvnode.sim.clients.LifetimeClient;
 import dev.kvorum.kvnode.sim.clients.LockClient;
 import dev.kvorum.kvnode.sim.clients.RangeKeys;
 import dev.kvorum.kvnode.sim.clients.RenewingClient;
@@ -54,6 +55,7 @@ public final class ScanChecker {
     for (ScanResult.Row row : rows) {
       if (LockClient.isLock(row.key())
           || RangeKeys.has(row.key())
+          || LifetimeClient.isOwnKey(row.key())
           || BatchClient.isCounter(row.key())
           || WriterHistory.isOwnKey(row.key())
           || CutClient.isOwnKey(row.key())

@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.checkers.LifetimeChecker;
 import dev.kvorum.kvnode.sim.world.SimNode;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,8 @@ import java.util.function.Consumer;
  * Writes keys that live from a second to years, and shows their reads to a {@link LifetimeChecker}.
  */
 public final class LifetimeClient {
+
+  private static final String PREFIX = "life";
 
   private static final List<Duration> TTLS_MAX =
       List.of(
@@ -52,6 +55,10 @@ public final class LifetimeClient {
         new WriteSender("lifetimes", ClusterState.DEFAULT_KEYSPACE, context, nodes, random.split());
   }
 
+  public static boolean isOwnKey(byte[] key) {
+    return new String(key, StandardCharsets.UTF_8).startsWith(PREFIX);
+  }
+
   /** Sends requests from now on, whatever happens to the cluster. */
   public void begin() {
     if (!isResting) {
@@ -70,7 +77,7 @@ public final class LifetimeClient {
   }
 
   public void write() {
-    String key = "life" + written++;
+    String key = PREFIX + written++;
     long ttl = random.nextLong(1_000, TTLS_MAX.get(random.nextInt(TTLS_MAX.size())).toMillis());
     long sentAt = checker.now();
     checker.sent(key, ttl);

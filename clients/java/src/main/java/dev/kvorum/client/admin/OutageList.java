@@ -1,17 +1,27 @@
 package dev.kvorum.client.admin;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The outages that have not yet counted against the TTLs of keys: {@code GET /admin/outages}.
  *
  * @param outages the oldest first
  * @param unknownShards the ids of shards whose leader has not answered; they may have outages too
+ * @param lastCounted the last outage that has counted; empty below feature level 7
  */
-public record OutageList(List<Outage> outages, List<String> unknownShards) {
+public record OutageList(
+    List<Outage> outages, List<String> unknownShards, Optional<Outage> lastCounted) {
+
+  public OutageList(List<Outage> outages, List<String> unknownShards) {
+    this(outages, unknownShards, Optional.empty());
+  }
 
   OutageList(JsonMembers json) {
-    this(json.list("outages", Outage::new), json.texts("unknownShards"));
+    this(
+        json.list("outages", Outage::new),
+        json.texts("unknownShards"),
+        json.optional("lastCounted", Outage::new));
   }
 
   /** The outages that an administrator has to count or dismiss. */
@@ -21,15 +31,27 @@ public record OutageList(List<Outage> outages, List<String> unknownShards) {
 
   /**
    * @param fromMillis since 1970, as is {@code toMillis}
-   * @param counting true while the TTLs are being shortened, false while the outage is undecided
+   * @param counting true while the TTLs are being shortened, false while the outage is undecided,
+   *     and in {@link OutageList#lastCounted}
    * @param shards their ids
+   * @param stepBackMillis how far the date had gone back before, if the outage may only undo that
    */
   public record Outage(
       long fromMillis,
       long toMillis,
       boolean counting,
       List<String> keyspaces,
-      List<String> shards) {
+      List<String> shards,
+      Optional<Long> stepBackMillis) {
+
+    public Outage(
+        long fromMillis,
+        long toMillis,
+        boolean counting,
+        List<String> keyspaces,
+        List<String> shards) {
+      this(fromMillis, toMillis, counting, keyspaces, shards, Optional.empty());
+    }
 
     Outage(JsonMembers json) {
       this(
@@ -37,7 +59,8 @@ public record OutageList(List<Outage> outages, List<String> unknownShards) {
           json.longValue("toMillis"),
           json.flag("counting"),
           json.texts("keyspaces"),
-          json.texts("shards"));
+          json.texts("shards"),
+          json.optionalLong("stepBackMillis"));
     }
 
     public long millis() {

@@ -6,8 +6,9 @@ import java.util.List;
  * What a node knows to be wrong with time. It travels as JSON in the node's overview.
  *
  * @param outages of the shards that this node leads, without those of dropped keyspaces
+ * @param lastCounted the last outage that each of those shards has counted, if it has one
  */
-public record TimeStatus(OwnDate date, List<ShardOutage> outages) {
+public record TimeStatus(OwnDate date, List<ShardOutage> outages, List<CountedOutage> lastCounted) {
 
   /**
    * @param millis the date of this node's own clock
@@ -22,8 +23,15 @@ public record TimeStatus(OwnDate date, List<ShardOutage> outages) {
    *
    * @param fromMillis the date at which it began
    * @param counting false while it awaits an administrator's decision
+   * @param stepBackMillis how far the date had gone back before the gap; 0 if it had not
    */
-  public record ShardOutage(long shard, long fromMillis, long millis, boolean counting) {}
+  public record ShardOutage(
+      long shard, long fromMillis, long millis, boolean counting, long stepBackMillis) {}
+
+  /**
+   * @param fromMillis the date at which it began
+   */
+  public record CountedOutage(long shard, long fromMillis, long millis) {}
 
   public List<ShardOutage> undecided() {
     return outages.stream().filter(outage -> !outage.counting()).toList();

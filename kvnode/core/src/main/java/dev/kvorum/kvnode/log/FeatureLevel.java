@@ -185,6 +185,9 @@ public final class FeatureLevel {
   /** A node tells the others about shards whose replicas contradict each other. */
   public static final int FORKED_SHARDS = 7;
 
+  /** Shards remember the steps back of the date and the outages that they have counted. */
+  public static final int DATE_HISTORIES = 7;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 7;
 

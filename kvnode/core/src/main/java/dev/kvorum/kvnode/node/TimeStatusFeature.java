@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.node;
 import dev.kvorum.kvnode.control.OutageRequests;
 import dev.kvorum.kvnode.health.DateMonitor;
 import dev.kvorum.kvnode.health.TimeStatus;
+import dev.kvorum.kvnode.health.TimeStatus.CountedOutage;
 import dev.kvorum.kvnode.health.TimeStatus.ShardOutage;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.TimeGap;
@@ -13,14 +14,20 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Collects this node's {@link TimeStatus}, and logs each outage that awaits a decision. */
+/**
+ * Collects this node's {@link TimeStatus}, and logs each outage that counts or awaits a decision.
+ */
 final class TimeStatusFeature implements NodeFeature {
   private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** A new leader logs so recent an outage too, because the leader before it may not have. */
+  private static final long RECENT_MILLIS = Duration.ofMinutes(1).toMillis();
 
   private final NodeServices node;
   private final DateMonitor dates;
   private long nextCheck;
   private Set<Long> loggedShards = Set.of();
+  private Set<CountedOutage> loggedOutages = Set.of();
 
   TimeStatusFeature(NodeServices node) {
     this.node = node;
@@ -40,16 +47,44 @@ final class TimeStatusFeature implements NodeFeature {
         .filter(outage -> !loggedShards.contains(outage.shard()))
         .forEach(outage -> node.events().outageUndecided(outage.shard(), outage.millis()));
     loggedShards = undecided.stream().map(ShardOutage::shard).collect(Collectors.toSet());
+    logCountedOutages();
+  }
+
+  private void logCountedOutages() {
+    List<CountedOutage> recent =
+        leaders()
+            .flatMap(leader -> counted(leader, leader.machine().stampMillis() - RECENT_MILLIS))
+            .distinct()
+            .toList();
+    recent.stream()
+        .filter(outage -> !loggedOutages.contains(outage))
+        .forEach(
+            outage ->
+                node.events().outageCounted(outage.shard(), outage.fromMillis(), outage.millis()));
+    loggedOutages = Set.copyOf(recent);
   }
 
   /** Any thread. Only leaders report outages, because a follower may not have a decision yet. */
   TimeStatus status() {
     return new TimeStatus(
         dates.ownDate(),
-        node.local().replicas().stream()
-            .filter(RaftReplica::leads)
-            .flatMap(this::outagesOf)
+        leaders().flatMap(this::outagesOf).toList(),
+        leaders()
+            .flatMap(leader -> counted(leader, Long.MIN_VALUE).reduce((_, later) -> later).stream())
             .toList());
+  }
+
+  private Stream<RaftReplica> leaders() {
+    return node.local().replicas().stream().filter(RaftReplica::leads);
+  }
+
+  /** The outages that a shard has counted from a stamp on. */
+  private static Stream<CountedOutage> counted(RaftReplica replica, long stampMillis) {
+    return replica.machine().keyValues().stream()
+        .flatMap(machine -> machine.time().counted().stream())
+        .filter(outage -> outage.stampMillis() >= stampMillis)
+        .map(
+            outage -> new CountedOutage(replica.shard(), outage.fromDateMillis(), outage.millis()));
   }
 
   private Stream<ShardOutage> outagesOf(RaftReplica replica) {
@@ -66,7 +101,8 @@ final class TimeStatusFeature implements NodeFeature {
                     replica.shard(),
                     gap.fromDateMillis(),
                     gap.millis(),
-                    gap.phase() == TimeGap.Phase.COUNTING));
+                    gap.phase() == TimeGap.Phase.COUNTING,
+                    gap.stepBack().millis()));
   }
 
   private boolean takesDecisions(long shard) {

@@ -47,7 +47,7 @@ class OutageVerbsTest {
     for (long shard = 1; shard <= 2; shard++) {
       outages.add(
           new ShardOutage(
-              shard, 1_700_000_000_000L + shard, Duration.ofDays(60).toMillis(), false));
+              shard, 1_700_000_000_000L + shard, Duration.ofDays(60).toMillis(), false, 0));
     }
     servers.cluster.decisions = (shard, decision, _) -> apply(shard, decision);
   }
@@ -76,6 +76,44 @@ class OutageVerbsTest {
     assertTrue(metrics.contains("kvorum_undecided_outage_seconds 5184000.0"));
     assertTrue(metrics.contains("kvorum_clock_offset_seconds -2.5"));
     assertTrue(metrics.contains("kvorum_date_disputed 1.0"));
+  }
+
+  @Test
+  void aStepBackAndTheLastCountedOutageAreShown() throws IOException {
+    run(0, "upgrade finish");
+    outages.clear();
+    outages.add(new ShardOutage(1, 0, 7_190_000, false, 7_200_000));
+    servers.cluster.overview.counted.add(new TimeStatus.CountedOutage(1, 0, 60_000));
+    servers.cluster.overview.counted.add(new TimeStatus.CountedOutage(2, 600_000, 300_000));
+    String text = run(0, "outage").out();
+    assertTrue(
+        text.contains(
+            "counted: 5 min, from 1970-01-01T00:10:00Z to 1970-01-01T00:15:00Z, in default."),
+        text);
+    assertTrue(text.contains("The date had gone back by 2 h before."), text);
+    assertEquals(
+        """
+        {"outages":[{"fromMillis":0,"toMillis":7190000,"counting":false,"keyspaces":["default"],\
+        "shards":["1"],"stepBackMillis":7200000}],"unknownShards":[],"lastCounted":{"fromMillis":600000,\
+        "toMillis":900000,"counting":false,"keyspaces":["default"],"shards":["2"]}}
+        """,
+        run(0, "outage --json").out());
+    String warnings = servers.admin("GET /admin/overview").text();
+    assertTrue(
+        warnings.contains("gone back by 2 h before, so it may only have returned."), warnings);
+  }
+
+  @Test
+  void aLeaderOfTheLastReleaseIsUnderstood() {
+    run(0, "upgrade finish");
+    var current = servers.cluster.overview.nodes.get(OTHER_LEADER);
+    servers.cluster.overview.nodes.put(
+        OTHER_LEADER,
+        request ->
+            new String(current.apply(request), StandardCharsets.UTF_8)
+                .replaceAll(",\"(lastCounted\":\\[]|stepBackMillis\":0)", "")
+                .getBytes(StandardCharsets.UTF_8));
+    assertTrue(run(0, "outage").out().contains("undecided  2 "));
   }
 
   @ParameterizedTest

@@ -15,7 +15,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code kv outage}: shows the outages that have not counted against TTLs yet. */
+/**
+ * {@code kv outage}: shows the outages that have not counted against TTLs yet, and the last one
+ * that has.
+ */
 @Command(
     name = "outage",
     description = {
@@ -23,6 +26,7 @@ import picocli.CommandLine.Mixin;
       "",
       "The time in which a cluster is off counts by itself up to outage-limit, which is 45 days by default."
           + " A longer outage may be due to a wrong date, so it deletes no key until you count it."
+          + " The same holds for an outage that may only undo a step back of the date."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -59,16 +63,40 @@ public final class Outage implements Callable<Integer> {
   }
 
   private static String text(OutageList list) {
-    String table = list.outages().isEmpty() ? "" : table(list.outages()) + "\n";
+    String table =
+        (list.outages().isEmpty() ? "" : table(list.outages()) + "\n")
+            + list.lastCounted().map(Outage::lastCounted).orElse("");
     if (list.undecided().isEmpty()) {
       return list.unknownShards().isEmpty() ? table + NONE_UNDECIDED + "\n" : table;
     }
     return table
+        + stepBack(list)
         + """
         If today's date is wrong on the nodes, correct it. Otherwise decide:
           kv outage count     deletes the keys whose TTL has ended meanwhile
           kv outage dismiss   lets the keys live on as if no time had passed
         """;
+  }
+
+  private static String lastCounted(OutageList.Outage outage) {
+    return "The last outage that counted: %s, from %s to %s, in %s.\n"
+        .formatted(
+            TimeText.rounded(outage.millis()),
+            TimeText.date(outage.fromMillis()),
+            TimeText.date(outage.toMillis()),
+            String.join(", ", outage.keyspaces()));
+  }
+
+  /** A line that says why an outage may be none, or nothing. */
+  static String stepBack(OutageList list) {
+    return list.undecided().stream()
+        .flatMap(outage -> outage.stepBackMillis().stream())
+        .max(Long::compare)
+        .map(TimeText::rounded)
+        .map(
+            "The date had gone back by %s before. If it has only returned, dismiss the outage.\n"
+                ::formatted)
+        .orElse("");
   }
 
   static TextTable table(List<OutageList.Outage> outages) {

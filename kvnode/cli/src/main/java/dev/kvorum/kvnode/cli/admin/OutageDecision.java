@@ -98,6 +98,7 @@ abstract sealed class OutageDecision implements Callable<Integer> {
 
   private void confirm(OutageList list) {
     commandEnvironment.err().println(Outage.table(list.undecided()));
+    commandEnvironment.err().print(Outage.stepBack(list));
     if (!list.unknownShards().isEmpty()) {
       commandEnvironment
           .err()

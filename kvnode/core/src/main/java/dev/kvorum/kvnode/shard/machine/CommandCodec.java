@@ -213,8 +213,9 @@ public final class CommandCodec {
       return FeatureLevel.SURVIVORS;
     }
     if (isTime(encoded)) {
-      TimeCommand.decode(encoded);
-      return FeatureLevel.LOGGED_DATES;
+      return TimeCommand.decode(encoded) instanceof TimeCommand.LogDateWithHistory
+          ? FeatureLevel.DATE_HISTORIES
+          : FeatureLevel.LOGGED_DATES;
     }
     int level = decodeKeys(encoded).featureLevel();
     return forwardIdOf(encoded).isPresent() ? Math.max(level, FeatureLevel.FORWARD_IDS) : level;

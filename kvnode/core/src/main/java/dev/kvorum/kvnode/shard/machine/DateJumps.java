@@ -57,6 +57,15 @@ public record DateJumps(List<Jump> jumps) {
     return most;
   }
 
+  /** How far the date is behind the latest one that these jumps have led to or come from. */
+  long behindMillis() {
+    long behind = 0;
+    for (Jump jump : jumps) {
+      behind = Math.max(0, behind - jump.byMillis);
+    }
+    return behind;
+  }
+
   public WireBuffer encode(WireBuffer out) {
     out.u32(jumps.size());
     jumps.forEach(jump -> out.u64(jump.toMillis).u64(jump.byMillis));

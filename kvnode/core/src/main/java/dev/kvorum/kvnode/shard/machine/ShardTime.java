@@ -5,13 +5,15 @@ import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.raft.Entry;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
  * Keeps a shard's {@link TimeState}: finds the gaps between its leaders, and counts them (safety
- * rule A25). A shard has this state from the first {@link TimeCommand} in its log on.
+ * rules A25 and A30). A shard has this state from the first {@link TimeCommand} in its log on.
  */
 final class ShardTime {
 
@@ -54,13 +56,15 @@ final class ShardTime {
       return 0;
     }
     long nowMillis = StampClock.after(lastMillis, CommandCodec.stampOf(entry.data()));
+    TimeCommand command = TimeCommand.decode(entry.data());
+    boolean logsDate = shard.isServing() && !(command instanceof TimeCommand.Decision);
+    if (logsDate && lastMillis == 0) {
+      set(TimeState.NONE);
+    }
     long advance = 0;
-    switch (TimeCommand.decode(entry.data())) {
-      case TimeCommand.LogDate _ when !shard.isServing() -> {}
+    switch (command) {
+      case TimeCommand.LogDate _, TimeCommand.LogDateWithHistory _ when !logsDate -> {}
       case TimeCommand.LogDate(Optional<AgreedDate> date, int rowsMax) -> {
-        if (lastMillis == 0) {
-          set(TimeState.NONE);
-        }
         if (date.isPresent()) {
           advance = measure(date.get(), entry.term(), lastMillis, nowMillis);
         } else {
@@ -68,12 +72,30 @@ final class ShardTime {
         }
         countSome(nowMillis + advance, rowsMax, batch);
       }
-      case TimeCommand.Decision.COUNT ->
-          set(state.withGaps(state.gaps().stream().map(ShardTime::consented)));
-      case TimeCommand.Decision.DISMISS -> set(state.without(TimeGap.Phase.UNDECIDED));
+      case TimeCommand.LogDateWithHistory(AgreedDate date, int rowsMax) -> {
+        set(state.keepingHistory());
+        advance = measure(date, entry.term(), lastMillis, nowMillis);
+        countSome(nowMillis + advance, rowsMax, batch);
+      }
+      case TimeCommand.Decision decision -> decide(decision, nowMillis);
     }
     store(state, batch);
     return advance;
+  }
+
+  /** An administrator decides only when the date is right, so no return of it is to come. */
+  private void decide(TimeCommand.Decision decision, long nowMillis) {
+    Stream<TimeGap> undecided =
+        state.gaps().stream().filter(gap -> gap.phase() == TimeGap.Phase.UNDECIDED);
+    TimeState decided =
+        switch (decision) {
+          case COUNT ->
+              state
+                  .withGaps(state.gaps().stream().map(ShardTime::consented))
+                  .withHistory(history -> history.counting(undecided, nowMillis));
+          case DISMISS -> state.without(TimeGap.Phase.UNDECIDED);
+        };
+    set(decided.withHistory(history -> history.with(StepBack.NONE)));
   }
 
   private static TimeGap consented(TimeGap gap) {
@@ -85,23 +107,68 @@ final class ShardTime {
    * deadline has been set since a new gap, so the shard's time can simply advance by it.
    */
   private long measure(AgreedDate date, long term, long lastMillis, long nowMillis) {
-    Optional<TimeGap> newest =
+    StepBack stepBack = stepBackAt(date, term, lastMillis, nowMillis);
+    List<TimeGap> newest =
         state
             .gapAfter(lastMillis, own)
             .filter(_ -> !state.isDatedIn(term))
-            .map(gap -> gap.measured(date, nowMillis));
-    long advance =
-        newest
-            .filter(gap -> gap.phase() == TimeGap.Phase.COUNTING && gap.millis() > 0)
-            .map(TimeGap::millis)
-            .orElse(0L);
-    Stream<TimeGap> open =
-        Stream.concat(
-                state.gaps().stream().map(gap -> gap.measured(date, nowMillis + advance)),
-                newest.filter(gap -> gap.phase() == TimeGap.Phase.UNDECIDED).stream())
-            .filter(gap -> gap.millis() >= REWRITE_MILLIS_MIN && expiryIndex.hasRows(own));
-    set(state.withGaps(open).withDate(term, date.millis() - (nowMillis + advance)));
+            .map(gap -> gap.measured(date, nowMillis))
+            .orElse(List.of());
+    long advance = counting(newest).mapToLong(TimeGap::millis).sum();
+    List<TimeGap> open = new ArrayList<>();
+    List<TimeGap> measured = new ArrayList<>();
+    for (TimeGap gap : state.gaps()) {
+      List<TimeGap> parts = gap.measured(date, nowMillis + advance);
+      open.addAll(parts);
+      if (gap.phase() != TimeGap.Phase.COUNTING) {
+        measured.addAll(parts);
+      }
+    }
+    measured.addAll(newest);
+    newest.stream()
+        .filter(gap -> gap.phase() == TimeGap.Phase.UNDECIDED)
+        .forEach(gap -> open.add(gap.shifted(advance)));
+    Stream<TimeGap> counted = counting(measured).filter(this::affectsKeys);
+    set(
+        state
+            .withGaps(open.stream().filter(this::affectsKeys))
+            .withDate(term, date.millis() - (nowMillis + advance))
+            .withHistory(history -> history.with(stepBack).counting(counted, nowMillis + advance)));
     return advance;
+  }
+
+  private static Stream<TimeGap> counting(List<TimeGap> gaps) {
+    return gaps.stream().filter(gap -> gap.phase() == TimeGap.Phase.COUNTING);
+  }
+
+  private boolean affectsKeys(TimeGap gap) {
+    return gap.millis() >= REWRITE_MILLIS_MIN && expiryIndex.hasRows(own);
+  }
+
+  /**
+   * Compares a date with the one that was logged before it; after a merge, with that of each part.
+   * Only a shard without an earlier date relies on the jumps that its leader remembers.
+   */
+  private StepBack stepBackAt(AgreedDate date, long term, long lastMillis, long nowMillis) {
+    if (state.isDatedIn(term)) {
+      long aheadBefore = state.date().orElseThrow().aheadMillis();
+      return state.stepBack().afterJump(date.millis() - nowMillis - aheadBefore);
+    }
+    return gapsUpTo(lastMillis)
+        .filter(gap -> gap.phase() == TimeGap.Phase.UNMEASURED)
+        .map(gap -> stepBackAfter(gap, gap.gainMillis(date, nowMillis)))
+        .reduce(StepBack::atLeast)
+        .orElseGet(() -> state.stepBack().atLeast(StepBack.of(date.jumps().behindMillis())));
+  }
+
+  /**
+   * An election is no return of the date. Neither is the gap of a shard without deadlines, which
+   * has all the time since the shard's last write.
+   */
+  private StepBack stepBackAfter(TimeGap gap, long gainMillis) {
+    boolean mayBeReturn =
+        gainMillis > StampClock.LEADERLESS_MAX.toMillis() && expiryIndex.hasRows(own);
+    return gap.stepBack().afterGap(mayBeReturn ? gainMillis : Math.min(0, gainMillis));
   }
 
   private void countSome(long nowMillis, int rowsMax, Batch batch) {
@@ -173,7 +240,16 @@ final class ShardTime {
               ? ofOwn.absorbing(ofDonor).version()
               : Math.max(state.shiftedVersion(), donor.state.shiftedVersion());
       batch.delete(EngineKeys.time(before.from()));
-      store(new TimeState(Optional.empty(), gaps.toList(), shiftedVersion), batch);
+      var merged = new TimeState(Optional.empty(), gaps.toList(), shiftedVersion, state.history());
+      store(
+          donor
+              .state
+              .history()
+              .map(
+                  other ->
+                      merged.keepingHistory().withHistory(it -> it.absorbing(other, shiftMillis)))
+              .orElse(merged),
+          batch);
     }
   }
 

@@ -17,7 +17,13 @@ public sealed interface TimeCommand {
    */
   record LogDate(Optional<AgreedDate> date, int rowsMax) implements TimeCommand {}
 
-  /** What an administrator has decided for the gaps that are longer than the limit. */
+  /**
+   * A {@link LogDate} of feature level 7. From the first one on, the shard keeps a {@link
+   * DateHistory} (safety rule A16).
+   */
+  record LogDateWithHistory(AgreedDate date, int rowsMax) implements TimeCommand {}
+
+  /** What an administrator has decided for the gaps that don't count by themselves. */
   enum Decision implements TimeCommand {
     COUNT,
     DISMISS
@@ -29,6 +35,10 @@ public sealed interface TimeCommand {
       case LogDate(Optional<AgreedDate> date, int rowsMax) -> {
         out.u8(date.isPresent() ? 1 : 2);
         date.ifPresent(agreed -> agreed.encode(out));
+        out.u32(rowsMax);
+      }
+      case LogDateWithHistory(AgreedDate date, int rowsMax) -> {
+        date.encode(out.u8(5));
         out.u32(rowsMax);
       }
       case Decision.COUNT -> out.u8(3);
@@ -53,6 +63,7 @@ public sealed interface TimeCommand {
       case 2 -> new LogDate(Optional.empty(), in.getInt());
       case 3 -> Decision.COUNT;
       case 4 -> Decision.DISMISS;
+      case 5 -> new LogDateWithHistory(AgreedDate.decode(in), in.getInt());
       default ->
           throw new IllegalArgumentException("time command " + kind + ": from a newer version");
     };

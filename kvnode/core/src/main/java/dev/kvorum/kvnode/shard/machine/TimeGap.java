@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.meta.HashRange;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -11,6 +12,7 @@ import java.util.Optional;
  * @param fromDateMillis the date at which the gap began
  * @param millis its length; 0 until it is measured
  * @param nextRow of the expiry index, at which counting goes on
+ * @param stepBack of the date before the gap. So much of the gap doesn't count by itself
  */
 public record TimeGap(
     HashRange hashes,
@@ -18,13 +20,17 @@ public record TimeGap(
     long fromDateMillis,
     Phase phase,
     long millis,
-    byte[] nextRow) {
+    byte[] nextRow,
+    StepBack stepBack) {
 
   /** The ordinal is stored. */
   public enum Phase {
     /** No date has been agreed since the gap. */
     UNMEASURED,
-    /** The gap is longer than the limit, and an administrator has to count or dismiss it. */
+    /**
+     * An administrator has to count or dismiss the gap: it is longer than the limit, or may only
+     * undo a step back.
+     */
     UNDECIDED,
     /** The deadlines from before the gap are being shortened. */
     COUNTING
@@ -32,8 +38,9 @@ public record TimeGap(
 
   private static final byte[] FIRST_ROW = EngineKeys.ALL_EXPIRY.start();
 
-  static TimeGap unmeasured(HashRange hashes, long stampMillis, long dateMillis) {
-    return new TimeGap(hashes, stampMillis, dateMillis, Phase.UNMEASURED, 0, FIRST_ROW);
+  static TimeGap unmeasured(
+      HashRange hashes, long stampMillis, long dateMillis, StepBack stepBack) {
+    return new TimeGap(hashes, stampMillis, dateMillis, Phase.UNMEASURED, 0, FIRST_ROW, stepBack);
   }
 
   /**
@@ -44,36 +51,78 @@ public record TimeGap(
     return stampMillis + (dateMillis - fromDateMillis) - StampClock.LEADERLESS_MAX.toMillis();
   }
 
-  /** An undecided gap can only shrink, which it does when a wrong date is corrected. */
-  TimeGap measured(AgreedDate date, long nowStampMillis) {
+  /** How much further the date has advanced than the shard's time since the gap began. */
+  long gainMillis(AgreedDate date, long nowStampMillis) {
+    return (date.millis() - fromDateMillis) - (nowStampMillis - stampMillis);
+  }
+
+  /**
+   * The parts of this gap at a date. An undecided gap can only shrink, which it does when a wrong
+   * date is corrected. A jump that the leader has seen may be the return after a step back, so the
+   * two are not added.
+   */
+  List<TimeGap> measured(AgreedDate date, long nowStampMillis) {
     long lacking = stampAt(date.millis()) - nowStampMillis;
+    long jumped = date.jumps().forwardSince(fromDateMillis);
     return switch (phase) {
-      case UNMEASURED -> withLength(lacking - date.jumps().forwardSince(fromDateMillis), date);
-      case UNDECIDED -> withLength(Math.min(millis, lacking), date);
-      case COUNTING -> this;
+      case UNMEASURED ->
+          after(StepBack.of(Math.max(0, stepBack.millis() - jumped))).parts(lacking - jumped, date);
+      case UNDECIDED -> parts(Math.min(millis, lacking), date);
+      case COUNTING -> List.of(this);
     };
   }
 
-  private TimeGap withLength(long length, AgreedDate date) {
-    Phase next = length > date.outageMillisMax() ? Phase.UNDECIDED : Phase.COUNTING;
-    return new TimeGap(hashes, stampMillis, fromDateMillis, next, length, FIRST_ROW);
+  /**
+   * The part that counts comes first. If an undecided part follows, the first has a lower stamp, so
+   * that the deadlines which it has shortened are still from before the second. A few seconds are
+   * not worth a decision, and never count.
+   */
+  private List<TimeGap> parts(long length, AgreedDate date) {
+    if (length > date.outageMillisMax()) {
+      return List.of(part(Phase.UNDECIDED, stampMillis, 0, length));
+    }
+    long certain = Math.max(0, length - stepBack.millis());
+    return length - certain <= StampClock.LEADERLESS_MAX.toMillis()
+        ? List.of(part(Phase.COUNTING, stampMillis, 0, certain))
+        : List.of(
+            part(Phase.COUNTING, stampMillis - 1, 0, certain),
+            part(Phase.UNDECIDED, stampMillis, certain, length));
+  }
+
+  private TimeGap part(Phase next, long stamp, long beginMillis, long endMillis) {
+    return new TimeGap(
+        hashes,
+        stamp,
+        fromDateMillis + beginMillis,
+        next,
+        endMillis - beginMillis,
+        FIRST_ROW,
+        stepBack);
   }
 
   TimeGap countingFrom(byte[] row) {
-    return new TimeGap(hashes, stampMillis, fromDateMillis, Phase.COUNTING, millis, row);
+    return new TimeGap(hashes, stampMillis, fromDateMillis, Phase.COUNTING, millis, row, stepBack);
   }
 
   Optional<TimeGap> within(HashRange range) {
     return hashes
         .intersect(range)
-        .map(part -> new TimeGap(part, stampMillis, fromDateMillis, phase, millis, nextRow));
+        .map(
+            part ->
+                new TimeGap(part, stampMillis, fromDateMillis, phase, millis, nextRow, stepBack));
   }
 
   /** Counting begins anew, and skips the deadlines that it has shortened before. */
   TimeGap shifted(long shiftMillis) {
-    return new TimeGap(hashes, stampMillis + shiftMillis, fromDateMillis, phase, millis, FIRST_ROW);
+    return new TimeGap(
+        hashes, stampMillis + shiftMillis, fromDateMillis, phase, millis, FIRST_ROW, stepBack);
   }
 
+  TimeGap after(StepBack step) {
+    return new TimeGap(hashes, stampMillis, fromDateMillis, phase, millis, nextRow, step);
+  }
+
+  /** Leaves out {@link #stepBack}, which level 6 doesn't know. */
   void encode(WireBuffer out) {
     out.hashes(hashes).u64(stampMillis).u64(fromDateMillis);
     out.u8(phase.ordinal()).u64(millis).bytes(nextRow);
@@ -86,7 +135,8 @@ public record TimeGap(
         in.getLong(),
         phase(in.get()),
         in.getLong(),
-        WireBuffer.bytes(in));
+        WireBuffer.bytes(in),
+        StepBack.NONE);
   }
 
   private static Phase phase(byte ordinal) {

@@ -1,9 +1,11 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.meta.HashRange;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -15,15 +17,21 @@ import java.util.stream.Stream;
  * @param date empty if the shard has gone on without an agreed date since it logged the last one
  * @param gaps that are not counted yet; of two with the same hashes, the older comes first
  * @param shiftedVersion of the latest merge that has shifted deadlines, or 0
+ * @param history empty while the shard follows the rules of level 6
  */
-public record TimeState(Optional<LoggedDate> date, List<TimeGap> gaps, long shiftedVersion) {
+public record TimeState(
+    Optional<LoggedDate> date,
+    List<TimeGap> gaps,
+    long shiftedVersion,
+    Optional<DateHistory> history) {
 
-  static final TimeState NONE = new TimeState(Optional.empty(), List.of(), 0);
+  static final TimeState NONE = new TimeState(Optional.empty(), List.of(), 0, Optional.empty());
 
   /** Further gaps are never counted, so their keys live longer. */
   private static final int GAPS_MAX = 1_024;
 
   private static final byte FORMAT = 1;
+  private static final byte FORMAT_WITH_HISTORY = 2;
 
   /**
    * @param term of the leader that has logged it; 0 in a shard that has inherited it
@@ -33,6 +41,15 @@ public record TimeState(Optional<LoggedDate> date, List<TimeGap> gaps, long shif
 
   public TimeState {
     gaps = List.copyOf(gaps.subList(0, Math.min(gaps.size(), GAPS_MAX)));
+  }
+
+  public StepBack stepBack() {
+    return history.map(DateHistory::stepBack).orElse(StepBack.NONE);
+  }
+
+  /** The latest outages that have counted against deadlines, the oldest first. */
+  public List<DateHistory.CountedOutage> counted() {
+    return history.map(DateHistory::counted).orElse(List.of());
   }
 
   public boolean isDatedIn(long term) {
@@ -64,11 +81,14 @@ public record TimeState(Optional<LoggedDate> date, List<TimeGap> gaps, long shif
   /**
    * The gap that may follow the shard's last stamp. The gap's own stamp is above those of all
    * deadlines and gaps so far. Otherwise the last write before an outage would seem to be from
-   * after it.
+   * after it. After a step back the gap may be {@link TimeGap#measured} in two parts, and so needs
+   * two stamps.
    */
   Optional<TimeGap> gapAfter(long lastMillis, HashRange own) {
-    long stampMillis = Math.max(lastMillis, newestGapMillis().orElse(lastMillis)) + 1;
-    return date.map(last -> TimeGap.unmeasured(own, stampMillis, stampMillis + last.aheadMillis()));
+    int stamps = stepBack().millis() > 0 ? 2 : 1;
+    long stampMillis = Math.max(lastMillis, newestGapMillis().orElse(lastMillis)) + stamps;
+    return date.map(
+        last -> TimeGap.unmeasured(own, stampMillis, stampMillis + last.aheadMillis(), stepBack()));
   }
 
   /** The highest stamp of an open gap, which may be a little ahead of the shard's time. */
@@ -83,15 +103,27 @@ public record TimeState(Optional<LoggedDate> date, List<TimeGap> gaps, long shif
   }
 
   TimeState withDate(long term, long aheadMillis) {
-    return new TimeState(Optional.of(new LoggedDate(term, aheadMillis)), gaps, shiftedVersion);
+    return new TimeState(
+        Optional.of(new LoggedDate(term, aheadMillis)), gaps, shiftedVersion, history);
   }
 
   TimeState withoutDate() {
-    return new TimeState(Optional.empty(), gaps, shiftedVersion);
+    return new TimeState(Optional.empty(), gaps, shiftedVersion, history);
   }
 
   TimeState withGaps(Stream<TimeGap> others) {
-    return new TimeState(date, others.toList(), shiftedVersion);
+    return new TimeState(date, others.toList(), shiftedVersion, history);
+  }
+
+  /** The shard follows the rules of level 7 from now on. */
+  TimeState keepingHistory() {
+    return new TimeState(
+        date, gaps, shiftedVersion, history.or(() -> Optional.of(DateHistory.EMPTY)));
+  }
+
+  /** Changes nothing in a shard that keeps no history. */
+  TimeState withHistory(UnaryOperator<DateHistory> change) {
+    return new TimeState(date, gaps, shiftedVersion, history.map(change));
   }
 
   TimeState without(TimeGap.Phase phase) {
@@ -108,24 +140,41 @@ public record TimeState(Optional<LoggedDate> date, List<TimeGap> gaps, long shif
   }
 
   byte[] encode() {
-    WireBuffer out = new WireBuffer().u8(FORMAT).u8(date.isPresent() ? 1 : 0);
+    WireBuffer out =
+        new WireBuffer()
+            .u8(history.isPresent() ? FORMAT_WITH_HISTORY : FORMAT)
+            .u8(date.isPresent() ? 1 : 0);
     date.ifPresent(logged -> out.u64(logged.term()).u64(logged.aheadMillis()));
     out.u32(gaps.size());
     gaps.forEach(gap -> gap.encode(out));
-    return out.u64(shiftedVersion).done();
+    out.u64(shiftedVersion);
+    if (history.isPresent()) {
+      gaps.forEach(gap -> gap.stepBack().encode(out));
+      history.get().encode(out);
+    }
+    return out.done();
   }
 
   static TimeState decode(byte[] bytes) {
-    return WireBuffer.read(
-        bytes,
-        "a shard's time",
-        FORMAT,
-        in ->
-            new TimeState(
-                WireBuffer.flag(in)
-                    ? Optional.of(new LoggedDate(in.getLong(), in.getLong()))
-                    : Optional.empty(),
-                WireBuffer.list(in, TimeGap::decode),
-                in.getLong()));
+    return bytes.length > 0 && bytes[0] == FORMAT_WITH_HISTORY
+        ? WireBuffer.read(bytes, "a shard's time", FORMAT_WITH_HISTORY, TimeState::readWithHistory)
+        : WireBuffer.read(bytes, "a shard's time", FORMAT, TimeState::read);
+  }
+
+  private static TimeState read(ByteBuffer in) {
+    return new TimeState(
+        WireBuffer.flag(in)
+            ? Optional.of(new LoggedDate(in.getLong(), in.getLong()))
+            : Optional.empty(),
+        WireBuffer.list(in, TimeGap::decode),
+        in.getLong(),
+        Optional.empty());
+  }
+
+  private static TimeState readWithHistory(ByteBuffer in) {
+    TimeState first = read(in);
+    List<TimeGap> gaps = first.gaps.stream().map(gap -> gap.after(StepBack.decode(in))).toList();
+    return new TimeState(
+        first.date, gaps, first.shiftedVersion, Optional.of(DateHistory.decode(in)));
   }
 }

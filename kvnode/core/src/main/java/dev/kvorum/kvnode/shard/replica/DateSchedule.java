@@ -5,8 +5,10 @@ import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.RaftCore;
+import dev.kvorum.kvnode.shard.machine.AgreedDate;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ShardState;
+import dev.kvorum.kvnode.shard.machine.StepBack;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import dev.kvorum.kvnode.shard.machine.TimeCommand;
 import dev.kvorum.kvnode.shard.machine.TimeState;
@@ -16,8 +18,8 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
- * When a leader logs the date, and when reads wait for that (safety rule A25). Used on the replica
- * thread.
+ * When a leader logs the date, and when reads wait for that (safety rules A25 and A30). Used on the
+ * replica thread.
  */
 final class DateSchedule {
 
@@ -75,9 +77,10 @@ final class DateSchedule {
     if (isUnderWay()) { // the shard's time may stand still until that entry is applied
       return hasDriftedFrom(latest.orElseThrow().dateMillis());
     }
-    TimeState time = machine.time();
-    return time.isDatedIn(core.term())
-        ? hasDriftedFrom(Math.abs(stampMillis) + time.date().orElseThrow().aheadMillis())
+    // The time of a shard that was never written is the date, and so shows no step back.
+    boolean mayHideStep = stampMillis < 0 && keepsHistory();
+    return machine.time().isDatedIn(core.term()) && !mayHideStep
+        ? hasDriftedFrom(expectedDateMillis(stampMillis))
         : clock.agreedDate().isPresent();
   }
 
@@ -85,8 +88,11 @@ final class DateSchedule {
   boolean isDue(LongSupplier stampMillis) {
     TimeState time = machine.time();
     boolean hasAgingRows = machine.nextRemovalMillis() != StoredValue.NEVER;
-    if (!hasAgingRows && time.gaps().isEmpty() || isUnderWay() || !isServing()) {
+    if (isUnderWay() || !isServing()) {
       return false;
+    }
+    if (!hasAgingRows && time.gaps().isEmpty()) {
+      return machine.stampMillis() != 0 && keepsHistory() && mayMissStep(stampMillis);
     }
     boolean hasUselessGaps = !time.gaps().isEmpty() && !machine.hasDeadlines();
     return time.nextToCount().isPresent() && hasRested()
@@ -94,8 +100,30 @@ final class DateSchedule {
         || isOutdated(stampMillis.getAsLong());
   }
 
+  /**
+   * A shard without deadlines logs each step too, because its next write may set one. A leader that
+   * has restarted can see a step only after it has logged a date itself.
+   */
+  private boolean mayMissStep(LongSupplier stampMillis) {
+    return machine.time().isDatedIn(core.term())
+        ? Math.abs(clock.wallMillis() - expectedDateMillis(stampMillis.getAsLong()))
+            > StepBack.PAUSE_MILLIS_MAX
+        : clock.agreedDate().isPresent();
+  }
+
+  private boolean keepsHistory() {
+    return machine.time().history().isPresent() || map.allows(FeatureLevel.DATE_HISTORIES);
+  }
+
+  private long expectedDateMillis(long stampMillis) {
+    return Math.abs(stampMillis) + machine.time().date().orElseThrow().aheadMillis();
+  }
+
   byte[] command() {
-    return new TimeCommand.LogDate(clock.agreedDate(), ROWS.get()).encode();
+    Optional<AgreedDate> date = clock.agreedDate();
+    return date.isPresent() && keepsHistory()
+        ? new TimeCommand.LogDateWithHistory(date.get(), ROWS.get()).encode()
+        : new TimeCommand.LogDate(date, ROWS.get()).encode();
   }
 
   void proposed(LogPosition position) {

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.peer.PeerIdentity;
 import dev.kvorum.kvnode.raft.LeadershipReason;
 import dev.kvorum.kvnode.raft.Membership;
+import dev.kvorum.kvnode.text.TimeText;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -188,6 +189,15 @@ public final class EventLog {
    */
   public void outageUndecided(long shard, long millis) {
     log(LogEvent.OUTAGE_UNDECIDED, " shard=" + shard + " millis=" + millis);
+  }
+
+  /**
+   * @param fromMillis the date at which the outage began
+   */
+  public void outageCounted(long shard, long fromMillis, long millis) {
+    String dates =
+        " from=" + TimeText.date(fromMillis) + " to=" + TimeText.date(fromMillis + millis);
+    log(LogEvent.OUTAGE_COUNTED, " shard=" + shard + dates + " millis=" + millis);
   }
 
   void nodeSilent(long node) {

@@ -4,6 +4,7 @@ import static dev.kvorum.kvnode.shard.machine.ScriptedLog.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.raft.Entry;
@@ -15,11 +16,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Shards whose times are years apart go through outages, splits and merges. The rest of each key's
- * life is compared with a model that knows the true time and has no shards.
+ * Shards whose times are years apart go through outages, steps of the date, splits and merges. The
+ * rest of each key's life is compared with a model that knows the true time and has no shards.
  */
 class LifetimePropertyTest {
 
@@ -28,11 +30,12 @@ class LifetimePropertyTest {
   private static final long LEFT_OUT = 10_000;
   private static final int KEYS = 40;
 
-  @Test
-  void noKeyEndsEarlyAndEachHasItsExactLifeOnceAllGapsAreCounted() {
+  @ParameterizedTest
+  @ValueSource(ints = {FeatureLevel.LOGGED_DATES, FeatureLevel.DATE_HISTORIES})
+  void noKeyEndsEarlyAndEachHasItsExactLifeOnceAllGapsAreCounted(int level) {
     for (long seed = 1; seed <= 60; seed++) {
       try {
-        new Run(seed).run();
+        new Run(seed, level).run();
       } catch (AssertionError e) {
         throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
       }
@@ -55,7 +58,15 @@ class LifetimePropertyTest {
     private boolean isDateAgreed = true;
     private long shards;
 
-    Run(long seed) {
+    private final int level;
+
+    /** How far the nodes' date is behind the true one. */
+    private long behindMillis;
+
+    private DateJumps remembered = DateJumps.NONE;
+
+    Run(long seed, int level) {
+      this.level = level;
       random = new SplittableRandom(seed);
       for (HashRange range : HashRange.even(4)) {
         var log = new ScriptedLog(node.begin(ShardState.begin(++shards, range, 1)));
@@ -78,15 +89,68 @@ class LifetimePropertyTest {
           case 7 -> node.restart(shard);
           case 8, 9 -> apply(shard, logs.get(shard).appendExpire(5));
           case 10, 11, 12 -> logDate(shard);
+          case 13 -> mayStepBackAndReturn();
           default -> write("key-" + random.nextInt(KEYS));
         }
-        lives.forEach(
-            (key, life) ->
-                assertTrue(
-                    remaining(key) >= life.endMillis + life.undecidedMillis - date,
-                    key + " ends early"));
+        assertNoKeyEndsEarly();
       }
       countAll();
+    }
+
+    private void assertNoKeyEndsEarly() {
+      lives.forEach(
+          (key, life) ->
+              assertTrue(
+                  remaining(key) >= life.endMillis + life.undecidedMillis - date,
+                  key + " ends early"));
+    }
+
+    /**
+     * The date goes back, and returns in up to three parts. The last part may come with a real
+     * outage, which has to count. No return does, so the run dismisses what stays undecided.
+     */
+    private void mayStepBackAndReturn() {
+      if (level < FeatureLevel.DATE_HISTORIES) {
+        return;
+      }
+      countAll();
+      pass(random.nextLong(1, DAY));
+      behindMillis = random.nextLong(1, 30) * DAY;
+      agreeOnTheDate();
+      reshapeAndWrite();
+      boolean hadGap = false;
+      for (int parts = random.nextInt(1, 4); parts > 0; parts--) {
+        pass(random.nextLong(1_000, DAY));
+        agreeOnTheDate(); // as a leader does after a merge
+        long forward = behindMillis / parts;
+        behindMillis -= forward;
+        if (random.nextBoolean()) {
+          // After an earlier gap, which may have been real, a shard expects the whole step.
+          interrupt(parts == 1 && !hadGap && random.nextBoolean() ? DAY : 0, 0);
+          hadGap = true;
+          long seen = List.of(0L, forward, forward / 2).get(random.nextInt(3));
+          remembered = DateJumps.NONE.plus(date - behindMillis, seen);
+          reshapeAndWrite();
+        }
+        agreeOnTheDate();
+        remembered = DateJumps.NONE;
+        reshapeAndWrite();
+      }
+      decide(TimeCommand.Decision.DISMISS);
+      countAll();
+    }
+
+    private void reshapeAndWrite() {
+      for (int steps = random.nextInt(5); steps > 0; steps--) {
+        long shard = List.copyOf(logs.keySet()).get(random.nextInt(logs.size()));
+        switch (random.nextInt(6)) {
+          case 0 -> split(shard);
+          case 1 -> merge(shard);
+          case 2 -> node.restart(shard);
+          default -> write("key-" + random.nextInt(KEYS));
+        }
+      }
+      assertNoKeyEndsEarly();
     }
 
     private void write(String key) {
@@ -110,15 +174,18 @@ class LifetimePropertyTest {
         write("key-" + random.nextInt(KEYS)); // its stamp is the last one before the gap
       }
       long gap = random.nextLong(DAY, 2 * LIMIT);
-      date += gap + LEFT_OUT;
-      lives.replaceAll(
-          (_, life) ->
-              new Life(life.endMillis + LEFT_OUT, life.undecidedMillis + (gap > LIMIT ? gap : 0)));
-      logs.values().forEach(ScriptedLog::beginTerm);
-      isDateAgreed = false;
+      interrupt(gap, gap > LIMIT ? gap : 0);
       if (random.nextBoolean()) {
         agreeOnTheDate();
       }
+    }
+
+    private void interrupt(long gap, long undecided) {
+      date += gap + LEFT_OUT;
+      lives.replaceAll(
+          (_, life) -> new Life(life.endMillis + LEFT_OUT, life.undecidedMillis + undecided));
+      logs.values().forEach(ScriptedLog::beginTerm);
+      isDateAgreed = false;
     }
 
     private void decide(TimeCommand.Decision decision) {
@@ -183,9 +250,12 @@ class LifetimePropertyTest {
     }
 
     private void logDate(long shard) {
-      var agreed =
-          Optional.of(new AgreedDate(date, DateJumps.NONE, LIMIT)).filter(_ -> isDateAgreed);
-      apply(shard, logs.get(shard).append(new TimeCommand.LogDate(agreed, 2)));
+      var agreed = new AgreedDate(date - behindMillis, remembered, LIMIT);
+      TimeCommand command =
+          isDateAgreed && level >= FeatureLevel.DATE_HISTORIES
+              ? new TimeCommand.LogDateWithHistory(agreed, 2)
+              : new TimeCommand.LogDate(Optional.of(agreed).filter(_ -> isDateAgreed), 2);
+      apply(shard, logs.get(shard).append(command));
     }
 
     private void apply(long shard, Entry entry) {

@@ -31,11 +31,25 @@ class TimeFormatsTest {
   void statesAreAsTheyWere() {
     List<TimeGap> gaps =
         Stream.of(TimeGap.Phase.values())
-            .map(phase -> new TimeGap(HashRange.ALL, 1, 2, phase, 3, bytes("row")))
+            .map(phase -> new TimeGap(HashRange.ALL, 1, 2, phase, 3, bytes("row"), StepBack.NONE))
             .toList();
     List<TimeState> states =
-        List.of(TimeState.NONE.withDate(4, -5), new TimeState(Optional.empty(), gaps, 9));
+        List.of(
+            TimeState.NONE.withDate(4, -5),
+            new TimeState(Optional.empty(), gaps, 9, Optional.empty()));
     check("shard-time.hex", states, TimeState::encode, TimeState::decode);
+  }
+
+  @Test
+  void theCommandAndTheStateWithAHistoryAreAsTheyWere() {
+    var date = new AgreedDate(1_700_000_000_000L, DateJumps.NONE.plus(5, 6), 7);
+    List<TimeCommand> commands = List.of(new TimeCommand.LogDateWithHistory(date, 500));
+    check("time-command-with-history.hex", commands, TimeCommand::encode, TimeCommand::decode);
+    var gap = TimeGap.unmeasured(HashRange.ALL, 1, 2, new StepBack(4, 3));
+    var history =
+        new DateHistory(new StepBack(6, 5), List.of(new DateHistory.CountedOutage(7, 8, 9)));
+    var state = new TimeState(Optional.empty(), List.of(gap), 10, Optional.of(history));
+    check("shard-time-with-history.hex", List.of(state), TimeState::encode, TimeState::decode);
   }
 
   @Test

@@ -34,6 +34,8 @@ public final class LifetimeChecker {
     NEVER_COUNTS,
     MAY_COUNT,
     AWAITS_DECISION,
+    /** The outage follows a step back of the date, so a part of it may need a decision. */
+    MAY_AWAIT_DECISION,
     /** The outage may count only once an earlier one is decided. */
     QUEUED
   }
@@ -56,6 +58,7 @@ public final class LifetimeChecker {
     long latestEnd;
     long undecidedMillis;
     long queuedMillis;
+    long doubtedMillis;
 
     Life(String key, long end) {
       hash = PartitionKey.hash(SimClient.bytes(key));
@@ -168,6 +171,10 @@ public final class LifetimeChecker {
         case COUNTS -> {}
         case NEVER_COUNTS -> life.postpone(millis);
         case MAY_COUNT -> life.widen(0, millis);
+        case MAY_AWAIT_DECISION -> {
+          life.widen(0, millis + UNLOGGED_MILLIS_MAX);
+          life.doubtedMillis += millis;
+        }
         case QUEUED -> {
           life.widen(0, millis);
           life.queuedMillis += millis;
@@ -186,7 +193,9 @@ public final class LifetimeChecker {
     for (Life life : lives.values()) {
       if (decision == TimeCommand.Decision.COUNT) {
         life.postpone(-life.undecidedMillis);
+        life.widen(0, -life.doubtedMillis);
       }
+      life.doubtedMillis = 0;
       life.widen(0, -life.queuedMillis);
       life.queuedMillis = 0;
       life.undecidedMillis = 0;

@@ -290,8 +290,7 @@ public enum Mutant {
   COUNTS_LEADERLESS_TIME(TimeMutations.countsLeaderlessTime()),
 
   /** A read doesn't wait until an outage is counted (safety rule A25). */
-  READS_BEFORE_THE_GAP_COUNTS(
-      Mutation.returns("shard.replica.DateSchedule", "mayHaveOverdueKeys", false)),
+  READS_BEFORE_THE_GAP_COUNTS(TimeMutations.readsBeforeTheGapCounts()),
 
   /** A gap also counts against the keys that were written after it (safety rule A25). */
   SHORTENS_LATER_KEYS(TimeMutations.shortensLaterKeys()),
@@ -301,6 +300,9 @@ public enum Mutant {
 
   /** TTLs stand still while a cluster is off (safety rule A25). */
   IGNORES_OUTAGES(Scenario.Kind.AGED, TimeMutations.ignoresOutages()),
+
+  /** The return of the date after a step back counts as an outage (safety rule A30). */
+  FORGETS_STEPS_BACK(TimeMutations.forgetsStepsBack()),
 
   /** A merge waits until the times of its shards are close (safety rule A26). */
   WAITS_FOR_EQUAL_TIMES(Scenario.Kind.AGED, TimeMutations.waitsForEqualTimes()),

@@ -57,6 +57,14 @@ final class TimeMutations {
         CodeBuilder::lconst_0);
   }
 
+  static Mutation forgetsStepsBack() {
+    return Mutation.returns("shard.replica.DateSchedule", "keepsHistory", false);
+  }
+
+  static Mutation readsBeforeTheGapCounts() {
+    return Mutation.returns("shard.replica.DateSchedule", "mayHaveOverdueKeys", false);
+  }
+
   static Mutation waitsForEqualTimes() {
     return Mutation.skips(
         "meta.balance.MergeClocks", "holds", "meta.ClusterState.level", CodeBuilder::iconst_5);

@@ -118,6 +118,14 @@ record AgedAdministrator(DirectedCluster cluster, SplittableRandom random) {
         .anyMatch(keys -> needDecision(keys.time().gaps()));
   }
 
+  /** Whether a shard has logged a step back, so that its next outage may await a decision. */
+  boolean expectsReturnOfDate() {
+    return cluster.nodes().stream()
+        .flatMap(node -> node.replicas().stream())
+        .flatMap(replica -> replica.machine().keyValues().stream())
+        .anyMatch(keys -> keys.time().stepBack().millis() > 0);
+  }
+
   private static boolean needDecision(List<TimeGap> gaps) {
     return gaps.stream().anyMatch(gap -> gap.phase() == TimeGap.Phase.UNDECIDED);
   }

@@ -35,7 +35,8 @@ public final class AgedRun {
     OUTAGE_WITH_ONE_WRONG_DATE,
     OUTAGE_WITHOUT_AGREED_DATE,
     WRONG_MINORITY,
-    JUMP_OF_ALL_DATES
+    JUMP_OF_ALL_DATES,
+    MISSED_STEP
   }
 
   /** A run has one episode for so much of its scenario's time. */
@@ -160,9 +161,11 @@ public final class AgedRun {
       case OUTAGE_WITHOUT_AGREED_DATE -> returnWithoutAgreedDate();
       case WRONG_MINORITY -> misdateMinority();
       case JUMP_OF_ALL_DATES -> letAllDatesJump();
+      case MISSED_STEP -> missAStep();
     }
     mayBeginOperation();
     check();
+    needsDecision |= administrator.hasUndecidedOutage();
   }
 
   private void idle(long millis) {
@@ -196,6 +199,10 @@ public final class AgedRun {
       context.totals().count("outages during an operation");
     }
     Outage outage = administrator.isUpgraded() ? fromLevel6 : Outage.NEVER_COUNTS;
+    if (outage == Outage.COUNTS && administrator.expectsReturnOfDate()) {
+      outage = Outage.MAY_AWAIT_DECISION;
+      needsDecision = true;
+    }
     if (administrator.isMerging()) {
       lifetimes.allowOverdueKeys(); // a donor's deadlines are shortened one by one
     }
@@ -232,8 +239,6 @@ public final class AgedRun {
     useDates();
     mayBeginOperation();
     machines.correctDates();
-    // A shard without deadlines logs no time, so it adds its idle days to the outage.
-    needsDecision |= administrator.hasUndecidedOutage();
   }
 
   /** In half of the cases the dates stay wrong during the next episodes. */
@@ -264,6 +269,30 @@ public final class AgedRun {
     }
     useDates();
     machines.correctDates();
+  }
+
+  /**
+   * A majority gets a wrong date while the other nodes are away. The return of the date is no
+   * outage, so the administrator dismisses whatever stays undecided.
+   */
+  private void missAStep() {
+    if (!administrator.isUpgraded()) {
+      return;
+    }
+    machines.correctDates();
+    if (needsDecision) {
+      decide();
+    }
+    mayBeginOperation();
+    var step = new AgedMissedStep(cluster, machines, random);
+    step.begin();
+    useDates();
+    mayBeginOperation();
+    lifetimes.allowOverdueKeys();
+    lifetimes.wasOff(AgedMissedStep.UNSERVED_MILLIS_MAX, Outage.MAY_COUNT);
+    step.correct(this::useDates);
+    administrator.awaitOperations();
+    administrator.decide(TimeCommand.Decision.DISMISS);
   }
 
   /**

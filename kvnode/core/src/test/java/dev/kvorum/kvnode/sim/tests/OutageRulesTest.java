@@ -205,6 +205,86 @@ class OutageRulesTest {
     assertRemaining("session", HOUR);
   }
 
+  /** What a shard holds when the date goes back. */
+  enum Content {
+    NOTHING,
+    KEY_WITHOUT_TTL,
+    KEY_WITH_TTL
+  }
+
+  @ParameterizedTest
+  @EnumSource(Content.class)
+  void ruleA30_aLockSurvivesARestartThatOnlyUndoesAStepBack(Content content) {
+    begin();
+    switch (content) {
+      case NOTHING -> {}
+      case KEY_WITHOUT_TTL -> cluster.write(Commands.put("plain", "v"));
+      case KEY_WITH_TTL -> put("licence", YEAR);
+    }
+    jump(-DAY);
+    cluster.pass(6_000);
+    if (content != Content.NOTHING) {
+      switchOff(2 * HOUR); // with the wrong date, and the nodes forget the step
+    }
+    put("lock", HOUR);
+    switchOff(DAY);
+    assertRemaining("lock", HOUR);
+    assertEquals(TimeGap.Phase.UNDECIDED, gaps().getLast().phase());
+
+    put("session", 5 * HOUR);
+    switchOff(2 * HOUR);
+    cluster.pass(2_000);
+    assertRemaining("session", 3 * HOUR);
+  }
+
+  @Test
+  void ruleA30_aLeaderThatHasMissedAStepBackExpiresNothing() {
+    begin();
+    SimNode first = cluster.leader();
+    SimNode second = cluster.others(first).getFirst();
+    SimNode right = cluster.others(first).getLast();
+    cluster.isolate(right);
+    List.of(first, second).forEach(node -> node.clock().jump(-DAY));
+    cluster.pass(10_000);
+    put("lock", HOUR);
+    cluster.kill(second);
+    cluster.pass(4_000);
+    cluster.rejoin(right);
+    cluster.transferLeadership(right);
+    cluster.pass(5_000);
+    first.clock().set();
+    cluster.pass(2_000);
+    assertRemaining("lock", HOUR);
+  }
+
+  @Test
+  void ruleA30_outagesAfterACorrectedDateWaitForOneDecision() {
+    begin();
+    put("licence", YEAR);
+    jump(-YEAR);
+    cluster.pass(6_000);
+    switchOff(DAY);
+    cluster.pass(2_000);
+    assertRemaining("licence", YEAR);
+    decide(TimeCommand.Decision.COUNT);
+    cluster.until("the gap is closed", () -> gaps().isEmpty());
+    switchOff(2 * DAY);
+    cluster.pass(2_000);
+    assertRemaining("licence", YEAR - 3 * DAY);
+    assertEquals(
+        List.of(1L, 2L),
+        cluster
+            .replica(cluster.leader())
+            .machine()
+            .keyValues()
+            .orElseThrow()
+            .time()
+            .counted()
+            .stream()
+            .map(outage -> (outage.millis() + SLACK) / DAY)
+            .toList());
+  }
+
   @ParameterizedTest
   @CsvSource({"-57, MEMORY", "-1, ROCKSDB", "1, LMDB", "273, LEVELDB"})
   void ruleA26_shardsOfTheLastReleaseKeepTheirLivesAndMergeWhateverTheirTimesAre(

@@ -83,6 +83,9 @@ record EventText(String kind, String line, String node, Map<String, String> name
       case "outage-undecided" ->
           "An outage of %s awaits a decision in %s."
               .formatted(TimeText.rounded(number("millis")), shard);
+      case "outage-counted" ->
+          "An outage of %s, from %s to %s, counts against the TTLs in %s."
+              .formatted(TimeText.rounded(number("millis")), text("from"), text("to"), shard);
       case "node-silent" -> "%s no longer hears %s.".formatted(node, nodes("node"));
       case "node-back" -> "%s hears %s again after %s.".formatted(node, nodes("node"), time());
       case "replicas-differ" -> "The data of %s differs on %s.".formatted(shard, nodes("suspects"));

@@ -28,7 +28,14 @@ record NodeOverview(
       JsonMapper.builder()
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+          .addMixIn(TimeStatus.class, TimeStatusJson.class)
           .build();
+
+  /** A node of 0.6.0 tells no counted outages. */
+  private interface TimeStatusJson {
+    @JsonSetter(nulls = Nulls.AS_EMPTY)
+    List<TimeStatus.CountedOutage> lastCounted();
+  }
 
   /**
    * @param detail what it waits for

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.http.overview;
 
 import dev.kvorum.client.admin.OutageList;
 import dev.kvorum.kvnode.control.OutageRequests;
+import dev.kvorum.kvnode.health.TimeStatus;
 import dev.kvorum.kvnode.health.TimeStatus.ShardOutage;
 import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.log.FeatureLevel;
@@ -16,12 +17,23 @@ record OutageReports(Overview overview) {
 
   OutageList merge() {
     List<ShardOutage> reported = new ArrayList<>();
+    List<ShardOutage> counted = new ArrayList<>();
     List<String> unknown = new ArrayList<>();
     for (OverviewShard shard : overview.servingShards()) {
       if (overview.state().level() >= FeatureLevel.LOGGED_DATES
           && OutageRequests.concern(overview.state(), shard.descriptor())) {
-        outagesOf(shard)
-            .ifPresentOrElse(reported::addAll, () -> unknown.add(Labels.id(shard.id())));
+        Optional<TimeStatus> time = timeOfLeader(shard);
+        if (time.isEmpty()) {
+          unknown.add(Labels.id(shard.id()));
+          continue;
+        }
+        time.get().outages().stream()
+            .filter(each -> each.shard() == shard.id())
+            .forEach(reported::add);
+        time.get().lastCounted().stream()
+            .filter(each -> each.shard() == shard.id())
+            .map(each -> new ShardOutage(each.shard(), each.fromMillis(), each.millis(), false, 0))
+            .forEach(counted::add);
       }
     }
     return new OutageList(
@@ -33,18 +45,20 @@ record OutageReports(Overview overview) {
             .map(this::outage)
             .sorted(Comparator.comparingLong(OutageList.Outage::fromMillis))
             .toList(),
-        unknown);
+        unknown,
+        overlapping(counted).stream()
+            .map(this::outage)
+            .max(Comparator.comparingLong(OutageList.Outage::toMillis)));
   }
 
   /** Empty if the shard has no leader that has answered. */
-  private Optional<List<ShardOutage>> outagesOf(OverviewShard shard) {
+  private Optional<TimeStatus> timeOfLeader(OverviewShard shard) {
     return shard
         .leader()
         .flatMap(
             leader ->
                 overview.nodes().stream().filter(node -> node.id() == leader.node()).findFirst())
-        .flatMap(OverviewNode::time)
-        .map(time -> time.outages().stream().filter(each -> each.shard() == shard.id()).toList());
+        .flatMap(OverviewNode::time);
   }
 
   /**
@@ -76,6 +90,10 @@ record OutageReports(Overview overview) {
             .distinct()
             .sorted()
             .toList(),
-        shards.stream().map(Labels::id).toList());
+        shards.stream().map(Labels::id).toList(),
+        group.stream()
+            .map(ShardOutage::stepBackMillis)
+            .filter(millis -> millis > 0)
+            .max(Comparator.naturalOrder()));
   }
 }

@@ -85,7 +85,14 @@ record TimeWarnings(Overview overview, Runbook runbook) {
         outage.shards().stream().map(Long::parseUnsignedLong).toList(),
         List.of(),
         Step.of(
-            "It is longer than outage-limit. If the date is wrong, correct it. Otherwise count or dismiss the outage.",
+            outage
+                    .stepBackMillis()
+                    .map(TimeText::rounded)
+                    .map(
+                        "The date had gone back by %s before, so it may only have returned."
+                            ::formatted)
+                    .orElse("It is longer than outage-limit.")
+                + " If the date is wrong, correct it. Otherwise count or dismiss the outage.",
             runbook.kv("outage")));
   }
 

@@ -34,6 +34,7 @@ public final class FakeOverviewSource implements OverviewSource {
   public volatile TimeStatus.OwnDate date =
       new TimeStatus.OwnDate(clock.wallMillis(), 0, false, false);
   public final List<TimeStatus.ShardOutage> outages = new CopyOnWriteArrayList<>();
+  public final List<TimeStatus.CountedOutage> counted = new CopyOnWriteArrayList<>();
 
   /** What this node replies to others. */
   public volatile Function<OverviewRequest, byte[]> own;
@@ -45,7 +46,7 @@ public final class FakeOverviewSource implements OverviewSource {
 
   @Override
   public TimeStatus time() {
-    return new TimeStatus(date, List.copyOf(outages));
+    return new TimeStatus(date, List.copyOf(outages), List.copyOf(counted));
   }
 
   @Override

@@ -170,17 +170,17 @@ class WarningsTest {
     cluster.state =
         new RaiseLevel(FeatureLevel.NEWEST, List.of(1L, 2L, 3L)).applyUnversioned(cluster.state);
     var date = new OwnDate(0, 0, false, false);
-    var first = new ShardOutage(1, 0, 59 * DAY, false);
+    var first = new ShardOutage(1, 0, 59 * DAY, false, 0);
     cluster.node(2).time = time(date, first);
-    cluster.node(1).time = time(date, new ShardOutage(1, 0, 59 * DAY, true));
+    cluster.node(1).time = time(date, new ShardOutage(1, 0, 59 * DAY, true, 0));
     assertEquals(List.of(), lines());
 
     cluster.node(1).time =
         time(
             date,
             first,
-            new ShardOutage(1, 59 * DAY, 61 * DAY, false),
-            new ShardOutage(1, 5_000, 59 * DAY, false));
+            new ShardOutage(1, 59 * DAY, 61 * DAY, false, 0),
+            new ShardOutage(1, 5_000, 59 * DAY, false, 0));
     String line =
         "WARNING KvorumOutageUndecided [1] [] An outage of %s, has not counted against the TTLs in keyspace default.";
     assertEquals(
@@ -473,7 +473,7 @@ class WarningsTest {
   }
 
   private static List<TimeStatus> time(OwnDate date, ShardOutage... outages) {
-    return List.of(new TimeStatus(date, List.of(outages)));
+    return List.of(new TimeStatus(date, List.of(outages), List.of()));
   }
 
   private String command() {

@@ -242,7 +242,7 @@ public final class SimNetwork {
   void askForAdmission(
       SimNode from, PeerAddress place, BiConsumer<Long, Optional<PeerRefusal>> answer) {
     nodes.stream()
-        .filter(node -> node.address().equals(place))
+        .filter(node -> node.address().equals(place) && from.peerPort().hasAddressOf(node))
         .findFirst()
         .ifPresent(
             to -> carryAdmissionRequest(from, to, refusal -> answer.accept(to.id(), refusal)));

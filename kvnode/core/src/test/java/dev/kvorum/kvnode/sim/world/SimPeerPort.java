@@ -64,7 +64,12 @@ public final class SimPeerPort {
     return !node.isSuspended()
         && (node.process().isEmpty()
             || other.process().isEmpty()
-            || node.process().get().connectsTo(other.process().get()));
+            || hasAddressOf(other) && node.process().get().connectsTo(other.process().get()));
+  }
+
+  /** A real node forgets the addresses of removed nodes, so these can't refuse it. */
+  boolean hasAddressOf(SimNode other) {
+    return node.map().stream().noneMatch(map -> map.removedNodes().contains(other.id()));
   }
 
   boolean isConnectedWith(SimNode other) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.log.AtomicFile;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.clients.SimClient;
@@ -127,7 +128,9 @@ class OldDiskRulesTest {
       cluster.nodes().forEach(cluster::boot);
       cluster.pass(150_000);
 
-      cluster.shards().forEach(shard -> cluster.history().group(shard.id()).allowFork());
+      // The checkers remember the terms and entries of the run that these disks have left.
+      cluster.history().group(ShardDescriptor.META).allowFork();
+      cluster.history().group(cluster.shard()).allowFork();
       cluster.nodes().forEach(node -> node.restore(images.get(node.ordinal())));
       cluster.nodes().forEach(cluster::boot);
 

@@ -28,14 +28,17 @@ record WarningRule(Effect effect, Duration delay) {
   private static final Map<String, WarningRule> BY_NAME =
       Map.ofEntries(
           rule(SHARD_LOST, Effect.NOT_READY, 0),
+          rule("KvorumReplicasContradict", Effect.NOT_READY, 0),
           rule("KvorumShardWithoutLeader", Effect.NOT_READY, 1),
           rule("KvorumShardWithoutMajority", Effect.NOT_READY, 1),
           rule("KvorumShardAtRisk", Effect.DEGRADED, 10),
+          rule("KvorumDiskOutdated", Effect.DEGRADED, 1),
           rule("KvorumDiskFull", Effect.DEGRADED, 1),
           rule("KvorumDiskHung", Effect.DEGRADED, 1),
           rule("KvorumDataDamaged", Effect.DEGRADED, 1),
           rule("KvorumReplicasDiffer", Effect.DEGRADED, 1),
           rule("KvorumLinkBroken", Effect.DEGRADED, 2),
+          rule("KvorumNodeCloned", Effect.WARNING, 0),
           rule("KvorumLockStays", Effect.WARNING, 1),
           rule("KvorumDiskNearlyFull", Effect.WARNING, 5),
           rule("KvorumHeapShareNearlyFull", Effect.WARNING, 5),

@@ -38,6 +38,10 @@
  * this node dialed may suspend it ({@code ClusterMembership}); then {@code PeerAdmissionPoller}
  * asks other nodes, above all the voters of meta.
  *
+ * <p>Copies of a disk are refused in the handshake. {@code RunningTimes} has the running times by
+ * which an old copy is recognized (safety rule 3), and {@code DiskCopies} keeps a clone out while
+ * its original answers (rule 3a). Both learn from the answers to the pings of the layer above.
+ *
  * <p>Threads, all platform threads: virtual ones cost about as much here, but heartbeats would wait
  * for carriers that are blocked in native code. Per lane one that dials and writes ({@code
  * peer-<node>-<lane>}) and one that reads replies; per accepted connection one that reads and calls

@@ -177,4 +177,39 @@ final class CoreMutations {
         "shard.machine.RegisterCommand.decode",
         BrokenCalls::copyInAnyEpoch);
   }
+
+  static Mutation dropsTheDedupeTableAtASnapshot() {
+    return Mutation.skips(
+        "shard.machine.DedupeTable", "reload", "engine.Cursor.forEachRemaining", _ -> {});
+  }
+
+  static Mutation readsBeforeApplied() {
+    return Mutation.skips(
+        "shard.replica.ReplicaDriver",
+        "grantReads",
+        "raft.RaftCore.applied",
+        code -> code.loadConstant(Long.MAX_VALUE));
+  }
+
+  static Mutation readsWithoutRound() {
+    return Mutation.skips(
+        "raft.Leader", "read", "raft.LeadershipRounds.add", BrokenCalls::readReadyAtOnce);
+  }
+
+  static Mutation[] restsThoughAFollowerLags() {
+    return new Mutation[] {
+      Mutation.returns("raft.FollowerProgress", "hasAll", true),
+      Mutation.skips("raft.Follower", "quiesce", "raft.LogPosition.equals", CodeBuilder::iconst_1),
+      Mutation.skips(
+          "raft.Follower", "quiesce", "raft.RaftLog.persisted", BrokenCalls::restsAtIndex)
+    };
+  }
+
+  static Mutation scansPastTheNearestEnd() {
+    return Mutation.skips(
+        "shard.route.PageBuilder",
+        "merge",
+        "shard.route.PageBuilder.nearestEnd",
+        BrokenCalls::nothing);
+  }
 }

@@ -101,4 +101,16 @@ final class LeaderlessMutations {
           code.with(call);
         });
   }
+
+  static Mutation stepsWithoutASweep() {
+    return new Mutation(
+        "control.ObservationBuilder",
+        "comparedEpoch",
+        new Mutation.Change.Body(code -> code.loadConstant(Long.MAX_VALUE).lreturn()));
+  }
+
+  static Mutation startsAtTheWallClock() {
+    return Mutation.skips(
+        "shard.leaderless.VersionClock", "<init>", "meta.MetaFile.read", BrokenCalls::nothing);
+  }
 }

@@ -24,10 +24,14 @@ final class RunningTimeFeature implements NodeFeature {
 
   /**
    * A shown time lags by up to one step, and a seen time reaches the disk up to two steps later. So
-   * a copy is recognized at an age of three steps, even if both nodes have restarted.
+   * a copy is recognized at an age of three steps, even if both nodes have restarted. The property
+   * is for tests with real processes.
    */
   private static final StepSize STEP_SECONDS =
-      new StepSize("seconds of running time between two writes", 60, 1);
+      new StepSize(
+          "seconds of running time between two writes",
+          Integer.getInteger("kvorum.test.runningTimeStepSeconds", 60),
+          1);
 
   private static final long CHECK_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -78,11 +82,14 @@ final class RunningTimeFeature implements NodeFeature {
     for (NodeInfo other : state.nodes()) {
       if (other.id() != node.self().node()) {
         PeerTimes known = times.with(other.id());
-        boolean admitsThisNode = node.dispatcher().reachable().contains(other.id());
-        next.put(other.id(), admitsThisNode ? known.max(running) : known);
+        next.put(other.id(), isAdmittedBy(other.id()) ? known.max(running) : known);
       }
     }
     return next;
+  }
+
+  private boolean isAdmittedBy(long other) {
+    return node.dispatcher().reachable().contains(other);
   }
 
   private boolean isDue(long other, PeerTimes next) {

@@ -187,6 +187,22 @@ public enum Mutant {
   /** A node ignores that another one refuses it (safety rule 3). */
   VOTES_AFTER_A_REFUSAL(DECEIVED, Mutation.returns("peer.ClusterMembership", "isSuspended", false)),
 
+  /** A node admits a peer whose running time has gone back (safety rule 3). */
+  IGNORES_RUNNING_TIMES(DiskCopyMutations.ignoresRunningTimes()),
+
+  /** A node's running time advances for peers that don't admit it (safety rule 3). */
+  AGES_WHILE_ALONE(Mutation.returns("node.RunningTimeFeature", "isAdmittedBy", true)),
+
+  /** A second process is admitted while the first one with its id answers (safety rule 3a). */
+  ADMITS_A_CLONE(DiskCopyMutations.admitsAClone()),
+
+  /** Replicas that contradict each other keep serving (safety rule 3b). */
+  GOES_ON_AFTER_A_FORK(Mutation.returns("shard.replica.Contradictions", "stops", false)),
+
+  /** A leaderless replica enters an epoch though it lacks forgotten deletions (safety rule 3b). */
+  ENTERS_WITHOUT_DELETIONS(
+      Mutation.returns("shard.machine.RegisterMachine", "hasMissedDeletions", false)),
+
   /** A write without an idempotency key is sent again though it may have been applied. */
   RETRIES_AN_UNKNOWN_WRITE(Mutation.returns("shard.route.WriteRequest", "isIdempotent", true)),
 

@@ -1,0 +1,21 @@
+package dev.kvorum.kvnode.sim.mutants;
+
+import java.lang.classfile.CodeBuilder;
+
+/** The changes of the {@link Mutant}s that admit copies of disks. */
+final class DiskCopyMutations {
+
+  private DiskCopyMutations() {}
+
+  static Mutation ignoresRunningTimes() {
+    return Mutation.skips("peer.LocalNode", "admit", "log.PeerTimes.seen", CodeBuilder::lconst_0);
+  }
+
+  static Mutation admitsAClone() {
+    return Mutation.skips(
+        "peer.DiskCopies",
+        "refusalOfSecond",
+        "peer.DiskCopies.originalBeside",
+        BrokenCalls::nothing);
+  }
+}

@@ -77,7 +77,7 @@ public final class NodeServer {
     try {
       servers =
           HttpServers.start(
-              options(config, node).with(tracing).with(node.sharing()),
+              options(config, node).with(tracing).with(node.sharing()).with(node.away()),
               node.store(),
               node.control(),
               node.cluster(),

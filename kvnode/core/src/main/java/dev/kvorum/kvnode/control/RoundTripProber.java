@@ -113,6 +113,7 @@ public final class RoundTripProber {
                 pressure.reported(node, reply.pressure());
                 health.answered(node, reply.health());
                 reply.date().ifPresent(date -> clock.heard(node, date, sentAt));
+                context.local().returningPeers().answered(node);
               }
               hasEnded.set(true);
             });

@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.fair;
 
 import dev.kvorum.kvnode.access.Tenant;
+import dev.kvorum.kvnode.shard.replica.Clock;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /** Whom a reservation is for. */
@@ -19,6 +21,11 @@ public record Requester(Tenant tenant, Client client) {
      * then the request soon gives back all that it holds.
      */
     boolean cutOffIfSlow();
+
+    /** When the node took the connection, by the monotonic clock. */
+    default OptionalLong connectedNanos() {
+      return OptionalLong.empty();
+    }
   }
 
   /** That of the calling thread's request, or else {@link #NODE}. */
@@ -35,6 +42,12 @@ public record Requester(Tenant tenant, Client client) {
   public static Runnable inherit(Runnable task) {
     Requester requester = current();
     return () -> binding(() -> requester).run(task);
+  }
+
+  /** Whether the request may have waited through a long absence of this node (safety rule A31). */
+  public boolean isFromBeforeAbsence(Clock clock) {
+    OptionalLong connected = client.connectedNanos();
+    return connected.isPresent() && clock.away().dropsWritesOf(connected.getAsLong());
   }
 
   public Requester in(String keyspace) {

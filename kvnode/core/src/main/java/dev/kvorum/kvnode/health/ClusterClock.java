@@ -39,10 +39,19 @@ public final class ClusterClock implements Clock {
   private static final long FRESH_NANOS = Duration.ofSeconds(3).toNanos();
 
   private final Clock own;
+  private final AbsenceWatch absences;
   private final long self;
   private final long outageMillisMax;
   private final Map<Long, Sample> samples = new HashMap<>();
+
+  /** The dates that the other nodes have last expected. */
+  private final Map<Long, Sample> expectedByPeers = new HashMap<>();
+
   private volatile Estimate estimate;
+
+  /** The sum of the sleeps that the estimate includes. */
+  private volatile long sleptNanos;
+
   private volatile List<Sample> conflicting = List.of();
 
   /** Since when the majority has had an earlier date than the one that this node expects. */
@@ -58,6 +67,7 @@ public final class ClusterClock implements Clock {
 
   public ClusterClock(Clock own, long self, Duration outageLimit) {
     this.own = own;
+    absences = new AbsenceWatch(own);
     this.self = self;
     outageMillisMax = outageLimit.toMillis();
     estimate = guess(ownOffsetMillis());
@@ -75,7 +85,7 @@ public final class ClusterClock implements Clock {
 
   @Override
   public long wallMillis() {
-    return dateBy(estimate);
+    return dateBy(current());
   }
 
   @Override
@@ -84,8 +94,13 @@ public final class ClusterClock implements Clock {
   }
 
   @Override
+  public AbsenceWatch away() {
+    return absences;
+  }
+
+  @Override
   public Optional<AgreedDate> agreedDate() {
-    Estimate current = estimate;
+    Estimate current = current();
     return nanos() - current.agreedUntilNanos() < 0
         ? Optional.of(new AgreedDate(dateBy(current), current.jumps(), outageMillisMax))
         : Optional.empty();
@@ -114,7 +129,7 @@ public final class ClusterClock implements Clock {
   }
 
   public DateReport report() {
-    Estimate current = estimate;
+    Estimate current = current();
     return new DateReport(
         own.wallMillis(),
         current.wasAgreed() ? OptionalLong.of(dateBy(current)) : OptionalLong.empty(),
@@ -128,14 +143,48 @@ public final class ClusterClock implements Clock {
    */
   public synchronized void heard(long node, DateReport report, long askedNanos) {
     long roundTripMillis = millisOf(nanos() - askedNanos);
-    if (roundTripMillis > TOLERANCE_MILLIS) {
+    if (roundTripMillis > TOLERANCE_MILLIS || absences.missedSince(askedNanos) > 0) {
       return; // the answer doesn't tell the date exactly enough
     }
+    addSleeps();
     long answeredMillis = millisOf(askedNanos) + roundTripMillis / 2;
     samples.put(node, new Sample(report.ownMillis() - answeredMillis, askedNanos + FRESH_NANOS));
-    if (!estimate.wasAgreed() && report.expectedMillis().isPresent()) {
+    if (report.expectedMillis().isPresent()) {
       long offset = report.expectedMillis().getAsLong() - answeredMillis;
-      estimate = new Estimate(offset, true, askedNanos, report.jumps());
+      if (estimate.wasAgreed()) {
+        absences.isBehindPeer(offset - latestKnownOffset(node));
+      } else {
+        estimate = new Estimate(offset, true, askedNanos, report.jumps());
+      }
+      expectedByPeers.put(node, new Sample(offset, askedNanos + FRESH_NANOS));
+    }
+  }
+
+  /** A lead counts as an absence only once, though many answers of several nodes show it. */
+  private long latestKnownOffset(long node) {
+    return expectedByPeers.entrySet().stream()
+        .filter(peer -> peer.getKey() == node || nanos() - peer.getValue().freshUntilNanos() < 0)
+        .mapToLong(peer -> peer.getValue().offsetMillis())
+        .reduce(estimate.offsetMillis(), Math::max);
+  }
+
+  private Estimate current() {
+    if (absences.sleptNanos() != sleptNanos) {
+      addSleeps();
+    }
+    return estimate;
+  }
+
+  /** The date goes on by a sleep. For the shards that is a jump, so no key ages by it. */
+  private synchronized void addSleeps() {
+    long slept = absences.sleptNanos();
+    if (slept != sleptNanos) {
+      long millis = millisOf(slept - sleptNanos);
+      long offset = estimate.offsetMillis() + millis;
+      DateJumps jumps = jumpsWith(offset, nanos());
+      samples.clear();
+      estimate = new Estimate(offset, estimate.wasAgreed(), nanos(), jumps);
+      sleptNanos = slept;
     }
   }
 
@@ -145,8 +194,10 @@ public final class ClusterClock implements Clock {
    * @param nodes all that the map has; none before this node has joined a cluster
    */
   public synchronized void compare(List<Long> nodes) {
+    addSleeps();
     long now = nanos();
     samples.keySet().retainAll(nodes);
+    expectedByPeers.keySet().retainAll(nodes);
     samples.put(self, new Sample(ownOffsetMillis(), now + FRESH_NANOS));
     samples.values().removeIf(sample -> now - sample.freshUntilNanos() >= 0);
     List<Sample> plausible =
@@ -210,14 +261,18 @@ public final class ClusterClock implements Clock {
       return;
     }
     wentBackNanos = OptionalLong.empty();
-    long date = millisOf(now) + offset;
-    DateJumps jumps =
-        Math.abs(change) > TOLERANCE_MILLIS
-            ? estimate.jumps().plus(date, change)
-            : estimate.jumps();
+    DateJumps jumps = jumpsWith(offset, now);
     long[] freshFor =
         agreeing.stream().mapToLong(sample -> sample.freshUntilNanos() - now).sorted().toArray();
     estimate = new Estimate(offset, true, now + freshFor[freshFor.length - majority], jumps);
+  }
+
+  /** The jumps so far, and the change to this offset if it is one. */
+  private DateJumps jumpsWith(long offsetMillis, long now) {
+    long change = offsetMillis - estimate.offsetMillis();
+    return estimate.wasAgreed() && Math.abs(change) > TOLERANCE_MILLIS
+        ? estimate.jumps().plus(millisOf(now) + offsetMillis, change)
+        : estimate.jumps();
   }
 
   /** Of two dates the earlier one does less harm: keys live longer, and versions can catch up. */

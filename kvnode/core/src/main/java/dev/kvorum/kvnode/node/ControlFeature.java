@@ -12,7 +12,6 @@ import dev.kvorum.kvnode.shard.replica.Contradictions;
 import dev.kvorum.kvnode.shard.route.LocalMeta;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.shard.route.NodeRegistration;
-import dev.kvorum.kvnode.shard.route.ReturnCheck;
 import java.util.Map;
 import java.util.Optional;
 
@@ -27,7 +26,6 @@ final class ControlFeature implements NodeFeature {
   private final FeatureLevelUpgrade levels;
   private final ControlLoop loop;
   private final NameRegistration naming;
-  private final ReturnCheck returnCheck;
   private volatile Optional<NodeRegistration> registration = Optional.empty();
   private volatile boolean stopping;
 
@@ -58,12 +56,7 @@ final class ControlFeature implements NodeFeature {
     loop =
         new ControlLoop(
             context, reporter, joinQueue, levels, node.options().balancer(), contradictions);
-    returnCheck = new ReturnCheck(context);
     naming = new NameRegistration(context, node.platform().name(), node.router(), node.threads());
-  }
-
-  ReturnCheck returnCheck() {
-    return returnCheck;
   }
 
   FeatureLevelUpgrade levels() {
@@ -79,7 +72,6 @@ final class ControlFeature implements NodeFeature {
   public void tick(long now) {
     loop.tick(now);
     naming.tick(now);
-    returnCheck.tick(now);
   }
 
   @Override

@@ -31,7 +31,8 @@ final class LeaderlessFeature implements NodeFeature {
             node.clock(),
             node.log()::hasRoom,
             node.platform().readLimit(),
-            node.threads());
+            node.threads(),
+            node::servesForwarded);
     replicas = new ReplicaService(host, versions);
     var context =
         new CoordinatorContext(

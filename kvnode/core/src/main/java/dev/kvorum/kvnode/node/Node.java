@@ -29,6 +29,7 @@ import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.ReplicaThreads;
+import dev.kvorum.kvnode.shard.replica.TimeAway;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.shard.route.NodeView;
@@ -137,6 +138,10 @@ public final class Node implements AutoCloseable {
 
   public Sharing sharing() {
     return core.sharing();
+  }
+
+  public TimeAway away() {
+    return core.context().clock().away();
   }
 
   /** Empty if the node has no TLS. */

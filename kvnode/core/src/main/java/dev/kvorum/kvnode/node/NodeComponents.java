@@ -175,6 +175,7 @@ public final class NodeComponents {
 
   /** At every tick, on the replicas' thread. */
   public void tick(long now) {
+    node.clock().away().tick(node.events());
     for (NodeFeature feature : features) {
       feature.tick(now);
     }
@@ -229,7 +230,8 @@ public final class NodeComponents {
 
   /** The keys of all shards, for clients. */
   public KeyValueStore store() {
-    return new SuspendableStore(admitting, node.peers()::isSuspended, control.returnCheck()::await);
+    return new SuspendableStore(
+        admitting, node.peers()::isSuspended, node.returnCheck()::await, node.clock());
   }
 
   Sharing sharing() {

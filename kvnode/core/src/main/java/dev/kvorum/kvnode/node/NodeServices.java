@@ -16,6 +16,7 @@ import dev.kvorum.kvnode.shard.route.LocalShards;
 import dev.kvorum.kvnode.shard.route.MessageDispatcher;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.shard.route.ReadHost;
+import dev.kvorum.kvnode.shard.route.ReturnCheck;
 import dev.kvorum.kvnode.shard.route.Router;
 import java.io.IOException;
 import java.util.concurrent.Executor;
@@ -29,6 +30,7 @@ record NodeServices(
     NodeContext context,
     ClusterClock clock,
     DateCheck dateCheck,
+    ReturnCheck returnCheck,
     PeerNetwork peers,
     MessageDispatcher dispatcher,
     NodeLiveness liveness,
@@ -81,6 +83,7 @@ record NodeServices(
         context,
         clock,
         new DateCheck(context, peers::level),
+        new ReturnCheck(context, platform.requestThreads()),
         peers,
         dispatcher,
         liveness,
@@ -103,6 +106,11 @@ record NodeServices(
 
   Executor threads() {
     return platform.requestThreads();
+  }
+
+  /** Whether this node may serve a request that another node sends for a shard. */
+  boolean servesForwarded(long shard) {
+    return returnCheck.admitsForwarded(shard) && !peers.isSuspended();
   }
 
   ReadHost readHost() {

@@ -19,7 +19,12 @@ record RaftRequestFeature(
   static RaftRequestFeature of(NodeServices node) {
     var forwarded =
         new ForwardHandler(
-            node.local(), node.map(), node.dispatcher().reachable(), node.clock(), node.threads());
+            node.local(),
+            node.map(),
+            node.dispatcher().reachable(),
+            node::servesForwarded,
+            node.clock(),
+            node.threads());
     return new RaftRequestFeature(
         Map.of(Handler.FORWARDS, node.forwards().counting(forwarded)),
         new TransactionCoordinator(

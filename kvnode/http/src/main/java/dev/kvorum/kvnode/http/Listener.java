@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.http.connection.ClientSocket;
 import dev.kvorum.kvnode.http.connection.Connections;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.http.usage.NodeUsage;
+import dev.kvorum.kvnode.shard.replica.TimeAway;
 import io.helidon.common.socket.HelidonSocket;
 import io.helidon.common.socket.SocketOptions;
 import io.helidon.webserver.ErrorHandling;
@@ -74,15 +75,21 @@ final class Listener {
       HeapBudget heap,
       RequestMemory memory,
       NodeUsage usage,
+      TimeAway away,
       Optional<AdminKeyRequests> keys) {
     static Resources of(
         HttpOptions options, Function<HeapBudget, RequestMemory> memory, NodeUsage usage) {
       return new Resources(
-          options.limits(), options.heap(), memory.apply(options.heap()), usage, Optional.empty());
+          options.limits(),
+          options.heap(),
+          memory.apply(options.heap()),
+          usage,
+          options.away(),
+          Optional.empty());
     }
 
     Resources with(AdminKeyRequests adminKeys) {
-      return new Resources(limits, heap, memory, usage, Optional.of(adminKeys));
+      return new Resources(limits, heap, memory, usage, away, Optional.of(adminKeys));
     }
 
     /** A new phase for responses. */
@@ -113,7 +120,8 @@ final class Listener {
             listenAddress.tls().orElse(ClientSocket.Plain::new),
             memory,
             metrics.refusals(),
-            resources.usage()::addRefusedConnection);
+            resources.usage()::addRefusedConnection,
+            resources.away());
     var httpRequestHandler = new HttpRequestHandler(guard, service, metrics, resources);
     var server =
         WebServer.builder()
@@ -161,6 +169,9 @@ final class Listener {
     var _ =
         watch.scheduleWithFixedDelay(
             connections::freeSparePlaces, often, often, TimeUnit.NANOSECONDS);
+    var _ =
+        watch.scheduleWithFixedDelay(
+            connections::closeOutdated, often, often, TimeUnit.NANOSECONDS);
     return watch;
   }
 

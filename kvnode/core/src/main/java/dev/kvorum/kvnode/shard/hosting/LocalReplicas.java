@@ -116,7 +116,6 @@ public final class LocalReplicas {
   private final LocalLineage lineage;
   private final KeyTransferWork keyTransfers;
   private final EventLog events;
-  private final ClockWatch clockWatch;
   private final SpaceReclaimer spaceReclaimer;
   private final EngineAttempts attempts;
   private final ReplicaRepair repair;
@@ -164,7 +163,6 @@ public final class LocalReplicas {
     wal.recovered().forEach(lineage::recovered);
     keyTransfers = new KeyTransferWork(lineage, dependencies, context);
     events = context.events();
-    clockWatch = new ClockWatch(context.clock(), events);
     spaceReclaimer =
         new SpaceReclaimer(backgroundQueues, context.room(), wal.space(), context.clock());
     nextReview = context.clock().nanos();
@@ -214,7 +212,6 @@ public final class LocalReplicas {
 
   /** Called on the replica thread at every tick. */
   public void tick(long now) {
-    clockWatch.tick(now);
     events.tick(now);
     keyTransfers.tick(now);
     tombstoneMerger.tick(now);

@@ -27,6 +27,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 
 /**
  * Answers for the leaderless replicas on this node. A replica answers only when all of its log is
@@ -47,6 +48,7 @@ public final class ReplicaService implements RequestHandler {
    *
    * @param hasRoom whether the disk takes more than deletions
    * @param threads runs each task on a virtual thread of its own
+   * @param servesForwarded whether other nodes' requests for a shard may be served
    */
   public record Host(
       LocalShards local,
@@ -54,7 +56,8 @@ public final class ReplicaService implements RequestHandler {
       Clock clock,
       BooleanSupplier hasRoom,
       ReadLimit limit,
-      Executor threads) {}
+      Executor threads,
+      LongPredicate servesForwarded) {}
 
   private final Host host;
   private final VersionClock versions;
@@ -66,9 +69,10 @@ public final class ReplicaService implements RequestHandler {
 
   @Override
   public void handle(long node, byte[] payload, Reply reply) {
-
     ReplicaRequest request = ReplicaRequest.decode(payload);
-    if (request instanceof ReplicaRequest.Store store) {
+    if (!host.servesForwarded().test(request.shard())) {
+      reply.send(ReplicaReply.unavailable().encode());
+    } else if (request instanceof ReplicaRequest.Store store) {
       // Decoded in any case: a replica halts when it applies a command that it can't read.
       if (RegisterCommand.decode(store.command()) instanceof RegisterCommand.Write write) {
         write.rows().forEach(row -> versions.observe(Version.timeOf(row.value().version())));

@@ -22,6 +22,20 @@ public interface Clock {
     return wallMillis();
   }
 
+  /** Grows by the length of each sleep of the machine. Reading it is slow. */
+  default long sleptNanos() {
+    return 0;
+  }
+
+  default TimeAway away() {
+    return TimeAway.NONE;
+  }
+
+  /** The time since a reading of {@link #nanos}, with the time that this clock has missed. */
+  default long nanosSince(long nanos) {
+    return nanos() - nanos + away().missedSince(nanos);
+  }
+
   /** The date, if a majority of the nodes has just confirmed it. */
   default Optional<AgreedDate> agreedDate() {
     return Optional.empty();
@@ -65,6 +79,11 @@ public interface Clock {
         @Override
         public long wallMillis() {
           return System.currentTimeMillis();
+        }
+
+        @Override
+        public long sleptNanos() {
+          return SystemSleep.nanos();
         }
       };
 }

@@ -174,6 +174,13 @@ public final class EventLog {
   }
 
   /**
+   * @param sign one word for what has shown the absence
+   */
+  public void wasAway(long millis, String sign) {
+    log(LogEvent.WAS_AWAY, " millis=" + millis + " sign=" + sign);
+  }
+
+  /**
    * @param millis how far this node's clock is ahead of the majority's, or behind if negative
    */
   public void wrongDate(long millis) {

@@ -96,7 +96,9 @@ final class Proposals implements StateMachine.Applied {
   }
 
   void take(PendingWrite write, long now) {
-    if (!core.acceptsProposals() || isForAnotherTerm(write)) {
+    if (!core.acceptsProposals()
+        || isForAnotherTerm(write)
+        || context.clock().away().dropsWritesOf(now)) {
       write.end(new WriteResult.NotLeader(leaderNode()));
     } else if (writes.size() >= context.limits().queuedMax()) {
       write.end(new Outcome.Busy(Limit.REPLICA_QUEUE));

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -46,18 +47,26 @@ public final class ForwardHandler implements RequestHandler {
   private final LocalShards local;
   private final ClusterMap map;
   private final Set<Long> reachable;
+  private final LongPredicate isServed;
   private final Clock clock;
   private final Executor threads;
 
   /**
    * @param threads runs each task on a virtual thread of its own
    * @param reachable a live view of the nodes that this one has a connection to
+   * @param isServed by shard; see {@link ReturnCheck#admitsForwarded}
    */
   public ForwardHandler(
-      LocalShards local, ClusterMap map, Set<Long> reachable, Clock clock, Executor threads) {
+      LocalShards local,
+      ClusterMap map,
+      Set<Long> reachable,
+      LongPredicate isServed,
+      Clock clock,
+      Executor threads) {
     this.local = local;
     this.map = map;
     this.reachable = reachable;
+    this.isServed = isServed;
     this.clock = clock;
     this.threads = threads;
   }
@@ -67,16 +76,18 @@ public final class ForwardHandler implements RequestHandler {
     if (TraceCodec.isTracedRequest(payload)) {
       var trace = new RequestTrace(clock);
       var withStages = new ReplyWithStages(reply, trace, clock, clock.nanos());
-      trace.run(() -> serve(RequestCodec.decode(TraceCodec.unwrap(payload)), withStages));
+      trace.run(() -> serve(node, RequestCodec.decode(TraceCodec.unwrap(payload)), withStages));
     } else {
-      serve(RequestCodec.decode(payload), reply);
+      serve(node, RequestCodec.decode(payload), reply);
     }
   }
 
-  private void serve(ForwardedRequest request, Reply reply) {
+  private void serve(long node, ForwardedRequest request, Reply reply) {
     long deadline = clock.nanos() + request.remainingMillis() * NANOS_PER_MILLI;
     Optional<LocalShard> found = local.shard(request.shard());
-    if (found.isEmpty()) {
+    if (found.isEmpty()
+        || !isServed.test(request.shard())
+        || request instanceof Write && local.returningPeers().refusesWritesOf(node)) {
       reply.send(notServedHere(request));
       return;
     }

@@ -410,7 +410,7 @@ public final class LocalShard implements Shard {
   private void permitStale(
       Optional<Duration> bound, long deadlineNanos, Consumer<ReadPermission> end) {
     long freshAsOf = replica.freshAsOfNanos();
-    long age = clock.nanos() - freshAsOf;
+    long age = clock.nanosSince(freshAsOf);
     if (bound.isPresent() && age > bound.get().toNanos()) {
       proveLeadership(
           PendingRead.Proof.ROUND,
@@ -469,7 +469,7 @@ public final class LocalShard implements Shard {
       case ReadPermission.Proven(Optional<ReadResult.Lease> lease) ->
           lease.isEmpty() || replica.isLeaseValid(lease.get());
       case ReadPermission.Stale(long freshAsOf, long ageMaxNanos) ->
-          clock.nanos() - freshAsOf <= ageMaxNanos;
+          clock.nanosSince(freshAsOf) <= ageMaxNanos;
     };
   }
 
@@ -486,7 +486,7 @@ public final class LocalShard implements Shard {
     return switch (permission) {
       case ReadPermission.Proven _ -> OptionalLong.empty();
       case ReadPermission.Stale(long freshAsOf, long _) -> {
-        long age = Math.max(0, clock.nanos() - freshAsOf);
+        long age = Math.max(0, clock.nanosSince(freshAsOf));
         yield age < PendingReads.NEVER_NANOS / 2 ? OptionalLong.of(age) : OptionalLong.empty();
       }
     };

@@ -29,6 +29,7 @@ public final class LocalShards {
   private final LocalSweeps sweeps;
   private final KnownHealth health = new KnownHealth();
   private final TransactionStats transactions = new TransactionStats();
+  private final ReturningPeers returningPeers;
   private final ScanMemory scanMemory;
   private final ScanBatcher scanBatcher;
   private final SlowSeeks slowSeeks = new SlowSeeks();
@@ -42,6 +43,7 @@ public final class LocalShards {
    */
   public LocalShards(Clock clock, BooleanSupplier hasRoom, ReadLimit limit, HeapBudget heap) {
     this.clock = clock;
+    returningPeers = new ReturningPeers(clock);
     scanMemory = new ScanMemory(heap, clock);
     scanBatcher = new ScanBatcher(clock, limit.processors());
     sweeps = new LocalSweeps(clock);
@@ -69,6 +71,10 @@ public final class LocalShards {
 
   public Optional<RaftReplica> leaderlessReplica(long shard) {
     return Optional.ofNullable(leaderless.get(shard));
+  }
+
+  public ReturningPeers returningPeers() {
+    return returningPeers;
   }
 
   public Collection<RaftReplica> leaderlessReplicas() {

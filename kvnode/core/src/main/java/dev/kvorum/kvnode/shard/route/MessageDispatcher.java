@@ -51,6 +51,7 @@ public final class MessageDispatcher implements PeerEvents {
   /** These nodes never connect again. */
   public void forget(List<Long> removedNodes) {
     timesConnected.keySet().removeIf(removedNodes::contains);
+    local.returningPeers().forget(removedNodes);
   }
 
   @Override
@@ -64,6 +65,7 @@ public final class MessageDispatcher implements PeerEvents {
 
   @Override
   public void pulsed(long node) {
+    local.returningPeers().pulsed(node);
     nodeLiveness.heard(node);
   }
 
@@ -85,6 +87,7 @@ public final class MessageDispatcher implements PeerEvents {
    */
   @Override
   public void booted(long node, long boot) {
+    local.returningPeers().restarted(node);
     local.replicas().forEach(replica -> replica.disconnected(node));
   }
 

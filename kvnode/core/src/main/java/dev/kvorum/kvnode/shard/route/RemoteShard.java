@@ -160,7 +160,7 @@ final class RemoteShard implements Shard {
             ReplyCodec::read,
             ShardRead.Answered::new,
             deadlineNanos);
-    return withAddedAge(read, clock.nanos() - askedAt);
+    return withAddedAge(read, clock.nanosSince(askedAt));
   }
 
   /**

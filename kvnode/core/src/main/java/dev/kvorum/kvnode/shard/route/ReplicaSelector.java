@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.Operation;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.raft.HardState;
+import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.time.Duration;
 import java.util.Comparator;
@@ -82,6 +83,19 @@ final class ReplicaSelector {
     return attempt % 2 == 0 || others.isEmpty() || replica.hasJustLostLeader()
         ? Optional.empty()
         : Optional.of(remote(shard, guessLeader(shard, others, attempt / 2)));
+  }
+
+  /** As {@link #selectLeader}, but empty while no write may go to that node. */
+  Optional<Shard> selectForWrite(ShardDescriptor shard, int attempt) {
+    return selectLeader(shard, attempt)
+        .filter(
+            leader ->
+                !(leader instanceof RemoteShard remote
+                    && node.local().returningPeers().awaitsAnswerOf(remote.node())));
+  }
+
+  Clock clock() {
+    return node.clock();
   }
 
   /** The replica here, if it knows the leader and the cluster uses forward ids. */

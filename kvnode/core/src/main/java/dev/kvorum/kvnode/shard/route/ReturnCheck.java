@@ -6,16 +6,19 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 /**
  * A majority of a shard's replicas needs no other node to serve. If their nodes were away together,
- * they wouldn't notice that the shard was fenced meanwhile (safety rule D4). So after a start or a
- * pause, requests wait until meta has answered, or for some seconds: shards also serve while meta
+ * they wouldn't notice that the shard was fenced meanwhile (safety rule D4). So after a start or an
+ * absence, requests wait until meta has answered, or for some seconds: shards also serve while meta
  * has no majority. Thread-safe.
  */
 public final class ReturnCheck {
-  private static final long PAUSE_NANOS_MIN = Duration.ofSeconds(2).toNanos();
   private static final long WAIT_NANOS_MAX = Duration.ofSeconds(5).toNanos();
 
   /** Shorter than the default timeout, so that a request with it is late at worst. */
@@ -24,19 +27,19 @@ public final class ReturnCheck {
   private static final long ATTEMPT_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long RETRY_NANOS = Duration.ofMillis(10).toNanos();
   private final NodeContext node;
+  private final Executor threads;
+  private final AtomicBoolean isAsking = new AtomicBoolean();
 
   /** How long requests wait, for each keyspace with a shard that meta could fence unnoticed. */
   private volatile Map<String, Long> waitNanosMax = Map.of();
 
-  private volatile long tickNanos;
-  private volatile long returnNanos;
   private volatile long confirmedNanos;
 
   /** Created before the node has a map. */
-  public ReturnCheck(NodeContext node) {
+  public ReturnCheck(NodeContext node, Executor threads) {
     this.node = node;
-    tickNanos = node.clock().nanos() - PAUSE_NANOS_MIN;
-    confirmedNanos = tickNanos;
+    this.threads = threads;
+    confirmedNanos = node.clock().nanos() - WAIT_NANOS_MAX;
     node.map().addListener(this::follow);
   }
 
@@ -75,19 +78,45 @@ public final class ReturnCheck {
     return voters.contains(self) && ofMeta.size() - awayOfMeta > ofMeta.size() / 2;
   }
 
-  public void tick(long now) {
-    if (now - tickNanos >= PAUSE_NANOS_MIN) {
-      returnNanos = now;
+  /**
+   * Whether a request of another node for this shard may be served. If not, meta is asked
+   * meanwhile, and the other node tries again.
+   */
+  public boolean admitsForwarded(long shard) {
+    if (waitNanosMax.isEmpty()) {
+      return true;
     }
-    tickNanos = now;
+    Optional<String> due =
+        node.map().shard(shard).map(ShardDescriptor::keyspace).filter(this::isDue);
+    if (due.isPresent() && isAsking.compareAndSet(false, true)) {
+      threads.execute(() -> ask(due.get()));
+    }
+    return due.isEmpty();
+  }
+
+  private void ask(String keyspace) {
+    try {
+      await(keyspace, node.clock().nanos() + WAIT_NANOS_MAX);
+    } finally {
+      isAsking.set(false);
+    }
+  }
+
+  private boolean isDue(String keyspace) {
+    Long waitNanos = waitNanosMax.get(keyspace);
+    if (waitNanos == null) {
+      return false;
+    }
+    OptionalLong returned = node.clock().away().returnNanos();
+    return returned.isPresent()
+        && confirmedNanos - returned.getAsLong() < 0
+        && node.clock().nanos() - returned.getAsLong() < waitNanos;
   }
 
   /** Returns false if the deadline comes first. */
   public boolean await(String keyspace, long deadlineNanos) {
-    Long waitNanos = waitNanosMax.get(keyspace);
-    while (waitNanos != null && isDue(node.clock().nanos(), waitNanos)) {
+    while (isDue(keyspace)) {
       long now = node.clock().nanos();
-      tick(now); // after a pause, a request may run before the next tick
       if (now - deadlineNanos >= 0) {
         return false;
       }
@@ -98,10 +127,5 @@ public final class ReturnCheck {
       node.clock().sleepNanos(this, RETRY_NANOS);
     }
     return true;
-  }
-
-  private boolean isDue(long now, long waitNanos) {
-    return now - tickNanos >= PAUSE_NANOS_MIN
-        || confirmedNanos - returnNanos < 0 && now - returnNanos < waitNanos;
   }
 }

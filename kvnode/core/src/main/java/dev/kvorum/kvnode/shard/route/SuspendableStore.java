@@ -1,13 +1,16 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
+import dev.kvorum.kvnode.shard.replica.Clock;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -17,11 +20,13 @@ import java.util.function.Supplier;
 
 /**
  * Refuses all requests while another node refuses this one: its disk may be an old copy. It checks
- * that after each request, too, since the refusal may have come meanwhile.
+ * that after each request, too, since the refusal may have come meanwhile. It also refuses writes
+ * that may have waited through a long absence of this node.
  *
  * @param suspended whether another node refuses this one now
  */
-public record SuspendableStore(KeyValueStore store, BooleanSupplier suspended, Admission admission)
+public record SuspendableStore(
+    KeyValueStore store, BooleanSupplier suspended, Admission admission, Clock clock)
     implements KeyValueStore {
   /** See {@link ReturnCheck#await}. */
   @FunctionalInterface
@@ -35,20 +40,25 @@ public record SuspendableStore(KeyValueStore store, BooleanSupplier suspended, A
         || suspended.getAsBoolean();
   }
 
+  private Optional<Outcome.OfWrite> refusalOfWrite(String keyspace, long deadlineNanos) {
+    if (Requester.current().isFromBeforeAbsence(clock)) {
+      return Optional.of(new Outcome.Busy(Limit.NODE_WAS_AWAY));
+    }
+    return refuses(keyspace, deadlineNanos)
+        ? Optional.of(new Outcome.NotAMember())
+        : Optional.empty();
+  }
+
   @Override
   public Outcome.OfWrite write(String keyspace, Command command, long deadlineNanos) {
-    if (refuses(keyspace, deadlineNanos)) {
-      return new Outcome.NotAMember();
-    }
-    return afterWrite(store.write(keyspace, command, deadlineNanos));
+    return refusalOfWrite(keyspace, deadlineNanos)
+        .orElseGet(() -> afterWrite(store.write(keyspace, command, deadlineNanos)));
   }
 
   @Override
   public Outcome.OfWrite writeToOne(String keyspace, Command.Write command, long deadlineNanos) {
-    if (refuses(keyspace, deadlineNanos)) {
-      return new Outcome.NotAMember();
-    }
-    return afterWrite(store.writeToOne(keyspace, command, deadlineNanos));
+    return refusalOfWrite(keyspace, deadlineNanos)
+        .orElseGet(() -> afterWrite(store.writeToOne(keyspace, command, deadlineNanos)));
   }
 
   @Override
@@ -63,8 +73,9 @@ public record SuspendableStore(KeyValueStore store, BooleanSupplier suspended, A
 
   @Override
   public List<Outcome.OfWrite> writeGroup(String keyspace, WriteGroup group, long deadlineNanos) {
-    if (refuses(keyspace, deadlineNanos)) {
-      return Collections.nCopies(group.writes().size(), new Outcome.NotAMember());
+    Optional<Outcome.OfWrite> refusal = refusalOfWrite(keyspace, deadlineNanos);
+    if (refusal.isPresent()) {
+      return Collections.nCopies(group.writes().size(), refusal.get());
     }
     List<Outcome.OfWrite> outcomes = store.writeGroup(keyspace, group, deadlineNanos);
     return outcomes.stream().map(this::afterWrite).toList();

@@ -1,8 +1,10 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
@@ -39,6 +41,7 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
   private final Repeat repeat;
   private final ReplicaSelector replicas;
   private final Supplier<Outcome.Refusal> withoutShard;
+  private final Requester requester = Requester.current();
   private boolean mayBeApplied;
   private boolean waitsForLocks = true;
 
@@ -90,11 +93,14 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
 
   @Override
   public Attempt<Outcome.OfWrite> send(ShardDescriptor shard, int attempt, long deadlineNanos) {
+    if (isDropped()) {
+      return dropped();
+    }
     long until = until(attempt, deadlineNanos);
     return after(
         shard,
         replicas
-            .selectLeader(shard, attempt)
+            .selectForWrite(shard, attempt)
             .map(leader -> write(shard, leader, until))
             .orElse(NO_LEADER));
   }
@@ -106,7 +112,11 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
       long deadlineNanos,
       Optional<RequestTrace> trace,
       Consumer<Attempt<Outcome.OfWrite>> end) {
-    Optional<Shard> found = replicas.selectLeader(shard, attempt);
+    if (isDropped()) {
+      end.accept(dropped());
+      return;
+    }
+    Optional<Shard> found = replicas.selectForWrite(shard, attempt);
     if (found.isEmpty()) {
       end.accept(after(shard, NO_LEADER));
       return;
@@ -121,6 +131,15 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
         until(attempt, deadlineNanos),
         trace,
         result -> end.accept(after(shard, result)));
+  }
+
+  private boolean isDropped() {
+    return requester.isFromBeforeAbsence(replicas.clock());
+  }
+
+  private Attempt<Outcome.OfWrite> dropped() {
+    return new Attempt.Done<>(
+        mayBeApplied ? new Outcome.Unknown() : new Outcome.Busy(Limit.NODE_WAS_AWAY), false);
   }
 
   private long until(int attempt, long deadlineNanos) {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.transaction;
 
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionPart;
@@ -31,6 +32,7 @@ final class TransactionAttempt {
   private final AttemptId id;
   private final Consumer<Optional<Outcome.OfWrite>> result;
   private final Optional<RequestTrace> trace = RequestTrace.current();
+  private final Requester requester = Requester.current();
   private final long beganNanos;
 
   /** The successor of a lost home must not decide this attempt (safety rule D6). */
@@ -137,8 +139,13 @@ final class TransactionAttempt {
                 "shards=" + others.size() + " order=" + (isSerial() ? "serial" : "parallel")));
   }
 
+  /** The decision is the client's write, so an absence drops it on whatever thread it is sent. */
   private void decide() {
-    steps.sendWhile(hasItsHome, decision(), plan.deadlineNanos(), trace, this::decided);
+    Requester.binding(() -> requester)
+        .run(
+            () ->
+                steps.sendWhile(
+                    hasItsHome, decision(), plan.deadlineNanos(), trace, this::decided));
   }
 
   private TransactionStep.Decide decision() {

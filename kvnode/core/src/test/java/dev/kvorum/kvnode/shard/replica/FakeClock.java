@@ -7,6 +7,7 @@ public final class FakeClock implements Clock {
 
   volatile long nanos = 1_000 * MILLI;
   volatile long wallMillis = 1_700_000_000_000L;
+  private volatile long sleptNanos;
 
   @Override
   public long nanos() {
@@ -16,6 +17,17 @@ public final class FakeClock implements Clock {
   @Override
   public long wallMillis() {
     return wallMillis;
+  }
+
+  @Override
+  public long sleptNanos() {
+    return sleptNanos;
+  }
+
+  /** The machine sleeps, so the monotonic clock stands still. */
+  public void sleepMillis(long millis) {
+    sleptNanos += millis * MILLI;
+    wallMillis += millis;
   }
 
   public void passMillis(long millis) {

@@ -54,6 +54,7 @@ class ForwardHandlerTest {
               new LocalShards(group.clock, () -> true),
               group.map,
               Set.of(),
+              _ -> true,
               group.clock,
               Thread::startVirtualThread);
       byte[] command = CommandCodec.encode(put("k", "v"));
@@ -278,7 +279,8 @@ class ForwardHandlerTest {
   private static ForwardHandler handler(TestGroup group) {
     var local = new LocalShards(group.clock, () -> true);
     local.add(group.shard, group.leader().replica);
-    return new ForwardHandler(local, group.map, Set.of(), group.clock, Thread::startVirtualThread);
+    return new ForwardHandler(
+        local, group.map, Set.of(), _ -> true, group.clock, Thread::startVirtualThread);
   }
 
   private static byte[] ask(TestGroup group, ForwardHandler handler, ForwardedRequest request) {

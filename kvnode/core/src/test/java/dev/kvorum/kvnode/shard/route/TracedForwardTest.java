@@ -51,7 +51,7 @@ class TracedForwardTest {
     local.add(group.shard, group.leader().replica);
     group.until(group.leader().replica::isOnlyMemberWithAllApplied);
     group.leader().engine.afterGet = () -> group.clock.passMillis(7);
-    handler = new ForwardHandler(local, group.map, Set.of(), group.clock, Runnable::run);
+    handler = new ForwardHandler(local, group.map, Set.of(), _ -> true, group.clock, Runnable::run);
     trace = new RequestTrace(group.clock);
     here = new NodeContext(999, group.map, local, new FakePeers(), group.clock);
   }

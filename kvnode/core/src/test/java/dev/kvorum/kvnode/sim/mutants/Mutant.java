@@ -475,6 +475,27 @@ public enum Mutant {
   /** A successor applies a write again that its survivor has a record of (safety rule D7). */
   DROPS_SURVIVING_RECORDS(RECOVERED, RepairMutations.dropsTheRecordsOfASurvivor()),
 
+  /** A node that was away for long carries out the writes that have waited for it. */
+  KEEPS_OLD_WRITES(AbsenceMutations.keepsOldWrites()),
+
+  /** A leader takes the writes of a node that has been silent for long at once. */
+  TRUSTS_A_RETURNING_PEER(AbsenceMutations.trustsAReturningPeer()),
+
+  /** A node forwards writes to a restarted one before it has heard its date. */
+  WRITES_TO_A_RESTARTED_PEER(AbsenceMutations.writesToARestartedPeerAtOnce()),
+
+  /** Leases and the age of stale reads leave a sleep out. */
+  COUNTS_NO_SLEEP(AbsenceMutations.countsNoSleep()),
+
+  /** A node that wakes cut off goes on with the date from before its sleep. */
+  KEEPS_THE_DATE_OVER_A_SLEEP(AbsenceMutations.keepsTheDateFromBeforeASleep()),
+
+  /** A node that returns serves forwarded requests without asking meta. */
+  SERVES_FORWARDS_AT_ONCE(AbsenceMutations.servesForwardsAtOnce()),
+
+  /** Nodes that return together ask meta only for shards with one replica. */
+  ASKS_ONLY_FOR_AN_ONLY_REPLICA(AbsenceMutations.asksOnlyForAnOnlyReplica()),
+
   /** A node keeps a record of each replica that it has ever removed. */
   REMEMBERS_EACH_REPLICA(AGED, GrowthMutations.remembersEachReplica()),
 

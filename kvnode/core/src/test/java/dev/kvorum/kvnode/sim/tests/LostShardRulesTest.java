@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.sim.tests;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -26,6 +27,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A keyspace with one replica, whose upper shard is on node 2. */
 class LostShardRulesTest {
@@ -81,6 +84,7 @@ class LostShardRulesTest {
         five.isolate(paused);
         paused.pause(20_000 * MILLI);
       }
+      five.mend(leader, follower); // the link was cut from both ends
       five.mend(leader, follower);
       five.until(
           "both are dead",
@@ -99,6 +103,37 @@ class LostShardRulesTest {
       List.of(leader, follower).forEach(five::rejoin);
       five.until("the leader knows that it was removed", leader::wasRemoved);
       assertEquals(List.of(), answer, "the write has waited until the node ended");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void ruleD4_aNodeThatWasFencedDuringAPauseTakesNoForwardedWrite(KeyspaceMode mode) {
+    var shape = new Scenario.Shape(5, 1, 3, EngineKind.MEMORY);
+    try (var five = DirectedCluster.of(shape, DirectedCluster.ROOMY, DirectedCluster.WAL)) {
+      five.raiseLevel();
+      SimNode owner = five.node(4);
+      SimNode gateway = five.node(3);
+      five.createKeyspace(NAME, EngineKind.MEMORY, List.of(List.of(owner.id())), mode);
+      five.pass(6_000);
+      List<SimNode> rest = five.nodes().subList(0, 3);
+      for (SimNode paused : List.of(owner, gateway)) {
+        rest.forEach(other -> five.cut(paused, other));
+        paused.pause(20_000 * MILLI);
+      }
+      five.until(
+          "both are dead", () -> five.map().isDead(owner.id()) && five.map().isDead(gateway.id()));
+      five.propose(lossOf(five).fence(0));
+      five.until("they run again", () -> !owner.paused());
+      List<Outcome.OfWrite> answer =
+          five.begin(gateway, (store, deadline) -> store.write(NAME, put(0), deadline));
+      five.pass(500);
+      List.of(owner, gateway).forEach(node -> rest.forEach(other -> five.mend(node, other)));
+      five.until("the write ends", () -> !answer.isEmpty());
+      Outcome.OfWrite outcome = answer.getFirst();
+      assertTrue(
+          outcome instanceof Outcome.Refusal || outcome instanceof Outcome.Unknown,
+          outcome::toString);
     }
   }
 

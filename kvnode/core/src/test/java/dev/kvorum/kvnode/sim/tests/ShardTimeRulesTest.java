@@ -211,7 +211,7 @@ class ShardTimeRulesTest {
   /** The first write of a shard gives it the date of the nodes. */
   private void putAnHourAhead(long shard) {
     cluster.nodes().forEach(node -> node.clock().jump(HOUR_MILLIS));
-    cluster.pass(1_000);
+    cluster.pass(3_000); // the nodes take the step for an absence, and refuse writes at first
     put(shard, OptionalLong.empty());
     cluster.nodes().forEach(node -> node.clock().set());
     assertTrue(loggedMillis(shard) > SimClock.DATE_MILLIS + HOUR_MILLIS);

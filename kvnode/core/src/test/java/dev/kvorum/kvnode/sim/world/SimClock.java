@@ -71,7 +71,7 @@ public final class SimClock implements Clock {
     return origin + (long) (ranNanos * rate);
   }
 
-  /** The sum of all sleeps, by which a clock that includes sleep is ahead of {@link #nanos}. */
+  @Override
   public long sleptNanos() {
     return sleptNanos;
   }

@@ -4,6 +4,7 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.MICRO;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 
 import dev.kvorum.kvnode.control.JoinClient;
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.identity.DiskMembership;
 import dev.kvorum.kvnode.log.NodeIdentity;
 import dev.kvorum.kvnode.log.RecoveredReplica;
@@ -42,6 +43,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -127,7 +129,20 @@ final class SimProcess implements SimPlatform.Host {
 
   /** A client's request, on a thread of its own. */
   void serve(Consumer<KeyValueStore> request) {
-    platform.requestThreads().execute(tracing.sometimes(node, () -> request.accept(core.store())));
+    var requester =
+        new Requester(
+            Requester.NODE.tenant(), new Connection(OptionalLong.of(node.clock().nanos())));
+    Runnable served =
+        () -> Requester.binding(() -> requester).run(() -> request.accept(core.store()));
+    platform.requestThreads().execute(tracing.sometimes(node, served));
+  }
+
+  /** Each request comes on a connection of its own. */
+  private record Connection(OptionalLong connectedNanos) implements Requester.Client {
+    @Override
+    public boolean cutOffIfSlow() {
+      return false;
+    }
   }
 
   NodeComponents core() {

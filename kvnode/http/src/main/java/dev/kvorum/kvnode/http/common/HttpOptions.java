@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.http.common;
 import dev.kvorum.kvnode.access.AllowedSites;
 import dev.kvorum.kvnode.admission.Sharing;
 import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.shard.replica.TimeAway;
 
 /**
  * The addresses of the listeners, their limits and their protection.
@@ -14,6 +15,7 @@ import dev.kvorum.kvnode.heap.HeapBudget;
  * @param limits of each port
  * @param heap of the node, from which all ports reserve
  * @param sharing says whether several users share the node
+ * @param away says which connections are older than a long absence of the node
  */
 public record HttpOptions(
     String host,
@@ -24,7 +26,8 @@ public record HttpOptions(
     HttpSecurity security,
     HeapBudget heap,
     HttpTracing tracing,
-    Sharing sharing) {
+    Sharing sharing,
+    TimeAway away) {
 
   public HttpOptions(
       String host,
@@ -43,7 +46,8 @@ public record HttpOptions(
         security,
         heap,
         HttpTracing.none(),
-        new Sharing(System.nanoTime()));
+        new Sharing(System.nanoTime()),
+        TimeAway.NONE);
   }
 
   /** Loopback and any free ports: for tests, and for several nodes on one machine. */
@@ -60,26 +64,31 @@ public record HttpOptions(
 
   public HttpOptions with(HttpLimits other) {
     return new HttpOptions(
-        host, clientPort, adminPort, sites, other, security, heap, tracing, sharing);
+        host, clientPort, adminPort, sites, other, security, heap, tracing, sharing, away);
   }
 
   public HttpOptions with(HttpSecurity other) {
     return new HttpOptions(
-        host, clientPort, adminPort, sites, limits, other, heap, tracing, sharing);
+        host, clientPort, adminPort, sites, limits, other, heap, tracing, sharing, away);
   }
 
   public HttpOptions with(HeapBudget other) {
     return new HttpOptions(
-        host, clientPort, adminPort, sites, limits, security, other, tracing, sharing);
+        host, clientPort, adminPort, sites, limits, security, other, tracing, sharing, away);
   }
 
   public HttpOptions with(HttpTracing other) {
     return new HttpOptions(
-        host, clientPort, adminPort, sites, limits, security, heap, other, sharing);
+        host, clientPort, adminPort, sites, limits, security, heap, other, sharing, away);
   }
 
   public HttpOptions with(Sharing other) {
     return new HttpOptions(
-        host, clientPort, adminPort, sites, limits, security, heap, tracing, other);
+        host, clientPort, adminPort, sites, limits, security, heap, tracing, other, away);
+  }
+
+  public HttpOptions with(TimeAway other) {
+    return new HttpOptions(
+        host, clientPort, adminPort, sites, limits, security, heap, tracing, sharing, other);
   }
 }

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.RefusedRequests;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.replica.TimeAway;
 import dev.kvorum.kvnode.shard.route.CarrierThreads;
 import io.helidon.common.buffers.BufferData;
 import io.helidon.common.socket.HelidonSocket;
@@ -36,6 +37,7 @@ public final class Connections implements ServerConnectionSelector {
   private final ConnectionMemory memory;
   private final RefusedRequests refusals;
   private final Runnable onRefused;
+  private final TimeAway away;
   private final ServerConnectionSelector http1 = http1();
   private final HttpLimits.Timeouts timeouts;
   private final Function<HelidonSocket, ClientSocket> sockets;
@@ -53,6 +55,7 @@ public final class Connections implements ServerConnectionSelector {
           Clock.SYSTEM);
   private volatile boolean draining;
   private volatile boolean closed;
+  private long closedOutdatedNanos = System.nanoTime();
 
   /**
    * The number of checks so far: the clock for {@link ClientStallTimer}, which stops while the
@@ -69,7 +72,9 @@ public final class Connections implements ServerConnectionSelector {
       Function<HelidonSocket, ClientSocket> sockets,
       ConnectionMemory memory,
       RefusedRequests refusals,
-      Runnable onRefused) {
+      Runnable onRefused,
+      TimeAway away) {
+    this.away = away;
     this.onRefused = onRefused;
     this.memory = memory;
     this.refusals = refusals;
@@ -137,6 +142,23 @@ public final class Connections implements ServerConnectionSelector {
           .filter(connection -> !connection.isLasting() && !connection.idle())
           .forEach(TrackedConnection::cutOffIfSlow);
     }
+  }
+
+  /**
+   * Ends the connections from before a long absence once the node takes writes again. Otherwise a
+   * client's next write on an idle one would be refused, hours later. For one thread.
+   */
+  public void closeOutdated() {
+    long now = System.nanoTime();
+    if (away.dropsWritesOf(closedOutdatedNanos) && !away.dropsWritesOf(now)) {
+      closedOutdatedNanos = now;
+      open.stream().filter(this::isOutdated).forEach(connection -> connection.close(false));
+    }
+  }
+
+  /** Whether the node refuses all writes on this connection. */
+  boolean isOutdated(TrackedConnection connection) {
+    return away.dropsWritesOf(connection.connectedNanos().orElseThrow());
   }
 
   /** Interrupts the requests in flight. */

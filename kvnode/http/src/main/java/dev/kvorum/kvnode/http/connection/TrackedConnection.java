@@ -17,6 +17,7 @@ import io.helidon.webserver.spi.ServerConnection;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,7 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
   private final PipelinePace pace;
   private final ConnectionMemory.Place place;
   private final Runnable refuse;
+  private final OptionalLong connectedNanos = OptionalLong.of(System.nanoTime());
   private final AtomicReference<State> state = new AtomicReference<>(State.IDLE);
 
   private final Requester withoutTenant = new Requester(Requester.NODE.tenant(), this);
@@ -236,7 +238,7 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
 
   /** Whether the current response is to carry {@code Connection: close}. */
   public boolean closesNext() {
-    return owner.draining() || !isLasting() || state.get() == State.LAST;
+    return owner.draining() || !isLasting() || state.get() == State.LAST || owner.isOutdated(this);
   }
 
   /** The connection ends after the response, and doesn't read the request's body. */
@@ -324,6 +326,11 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
       http.close(true);
     }
     return isCutOff;
+  }
+
+  @Override
+  public OptionalLong connectedNanos() {
+    return connectedNanos;
   }
 
   /** Helidon calls this when it stops. */

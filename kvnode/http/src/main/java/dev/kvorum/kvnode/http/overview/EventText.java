@@ -78,6 +78,9 @@ record EventText(String kind, String line, String node, Map<String, String> name
       case "clock-jump" ->
           "The clock of %s was set %s by %s."
               .formatted(node, number("millis") < 0 ? "back" : "forward", time());
+      case "was-away" ->
+          "%s was away for %s, and has dropped the writes that waited for it."
+              .formatted(node, time());
       case "wrong-date" -> TimeWarnings.wrongDateText(node, number("millis"));
       case "no-agreed-date" -> node + " finds no majority that agrees on a plausible date.";
       case "outage-undecided" ->

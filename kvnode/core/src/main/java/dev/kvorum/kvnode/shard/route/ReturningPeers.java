@@ -1,0 +1,86 @@
+package dev.kvorum.kvnode.shard.route;
+
+import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.replica.TimeAway;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Holds forwarded writes back until their sender can know whether it was away (safety rule A31). A
+ * machine whose clocks have all stood still learns that only from the answer to a ping, and may
+ * have sent an old write by then. Thread-safe.
+ */
+public final class ReturningPeers {
+
+  /** A node of 0.1.0 answers no ping. */
+  private static final long ANSWER_NANOS_MAX = Duration.ofSeconds(1).toNanos();
+
+  /**
+   * @param refusedUntilNanos the node's writes are refused before this time
+   */
+  private record Contact(long heardNanos, long refusedUntilNanos) {}
+
+  private final Clock clock;
+  private final Contact neverHeard;
+  private final Map<Long, Contact> contacts = new ConcurrentHashMap<>();
+
+  /** When each node was found restarted, until it answers a ping. */
+  private final Map<Long, Long> restartedNanos = new ConcurrentHashMap<>();
+
+  ReturningPeers(Clock clock) {
+    this.clock = clock;
+    neverHeard = new Contact(clock.nanos(), clock.nanos());
+  }
+
+  /** Whether a node is back from a long silence for too short a time. */
+  boolean refusesWritesOf(long node) {
+    Contact contact = contacts.getOrDefault(node, neverHeard);
+    long now = clock.nanos();
+    return now - (wasSilent(contact) ? heard(node) : contact).refusedUntilNanos() < 0;
+  }
+
+  /** A node that has restarted doesn't know for how long this one has been silent. */
+  boolean awaitsAnswerOf(long node) {
+    Long since = restartedNanos.isEmpty() ? null : restartedNanos.get(node);
+    return since != null && clock.nanos() - since < ANSWER_NANOS_MAX;
+  }
+
+  void pulsed(long node) {
+    heard(node);
+  }
+
+  /** A new process has no old writes. */
+  void restarted(long node) {
+    long now = clock.nanos();
+    contacts.put(node, new Contact(now, now));
+    restartedNanos.put(node, now);
+  }
+
+  /** The node has answered a ping, and this node has compared their dates. */
+  public void answered(long node) {
+    restartedNanos.remove(node);
+  }
+
+  void forget(Collection<Long> removedNodes) {
+    contacts.keySet().removeIf(removedNodes::contains);
+    restartedNanos.keySet().removeIf(removedNodes::contains);
+  }
+
+  private Contact heard(long node) {
+    return contacts.compute(
+        node,
+        (_, known) -> {
+          Contact before = known == null ? neverHeard : known;
+          long now = clock.nanos();
+          return new Contact(
+              now,
+              wasSilent(before) ? now + TimeAway.CATCH_UP.toNanos() : before.refusedUntilNanos());
+        });
+  }
+
+  private boolean wasSilent(Contact contact) {
+    return clock.nanosSince(contact.heardNanos()) > TimeAway.LONG.toNanos();
+  }
+}

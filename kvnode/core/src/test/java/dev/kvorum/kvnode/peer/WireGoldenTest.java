@@ -18,6 +18,21 @@ class WireGoldenTest {
 
   private static final Path GOLDEN = Path.of("src/test/resources/peer/frames.golden");
 
+  private static final Hello HELLO_WITH_RUN =
+      new Hello(
+          new PeerIdentity(5, Optional.of(new UUID(1, 2)), 9),
+          Hello.Purpose.SWIFT,
+          6,
+          7,
+          Optional.of(new PeerAddress("node-1", 7080)),
+          new Hello.Run(0x0102030405060708L, 600));
+
+  @Test
+  void aHelloKeepsItsProcessAndRunningTime() throws IOException {
+    assertEquals(
+        HELLO_WITH_RUN, HelloCodec.hello(Frames.next(hello(HELLO_WITH_RUN)).orElseThrow()));
+  }
+
   @Test
   void framesAreTheReleasedBytes() throws IOException {
     List<String> now = frames();
@@ -53,6 +68,7 @@ class WireGoldenTest {
     lines.add(line("Pong", Frames.of(FrameType.PONG, _ -> {})));
     lines.add(line("Pulse", Frames.of(FrameType.PULSE, _ -> {})));
     lines.add(line("Goodbye", Frames.of(FrameType.GOODBYE, _ -> {})));
+    lines.add(line("HelloWithRun", hello(HELLO_WITH_RUN)));
     return lines;
   }
 

@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.raft;
 
+import java.util.Arrays;
+
 /**
  * A leader's message that can't be true together with this replica's log. Raft never sends such a
  * message while all disks keep what they have acknowledged, so some node runs on an old copy of its
@@ -24,6 +26,22 @@ public final class Contradiction extends RuntimeException {
 
   public Kind kind() {
     return kind;
+  }
+
+  /**
+   * Throws if a leader's entry has the index and the term of a stored one, but other content. Raft
+   * takes two such entries for the same. The core doesn't have the content of older entries, so its
+   * caller makes this check.
+   */
+  public static void checkContent(Entry ofLeader, Entry stored) {
+    if (ofLeader.position().equals(stored.position())
+        && (ofLeader.kind() != stored.kind() || !Arrays.equals(ofLeader.data(), stored.data()))) {
+      throw new Contradiction(
+          Kind.FORK,
+          "the leader and this replica have different entries %d of term %d",
+          stored.index(),
+          stored.term());
+    }
   }
 
   /**

@@ -36,6 +36,7 @@ final class ReplicaDriver {
   private final Applier applier;
   private final DiskAdmission admission;
   private final MissingState missingState;
+  private final RepeatedEntries repeated;
   private final InboundEntries.Part inbound;
   private final Compactor compactor;
   private final OutgoingSnapshots outgoing;
@@ -83,6 +84,7 @@ final class ReplicaDriver {
     outgoing = new OutgoingSnapshots(options, context, inbox::execute);
     admission = new DiskAdmission(options, context);
     missingState = new MissingState(options.replica(), context, core);
+    repeated = new RepeatedEntries(context.wal(), options.replica(), core);
     inbound = context.inbound().new Part();
     var room = new SnapshotRoom(options, context, machine.engine(), admission);
     var incoming =
@@ -412,6 +414,9 @@ final class ReplicaDriver {
 
   private void receive(Message message) {
     try {
+      if (message instanceof Message.Append append) {
+        repeated.check(append.entries());
+      }
       core.receive(message);
     } catch (Contradiction e) {
       context.contradictions().found(options.shard(), e);

@@ -11,6 +11,11 @@ final class DiskCopyMutations {
     return Mutation.skips("peer.LocalNode", "admit", "log.PeerTimes.seen", CodeBuilder::lconst_0);
   }
 
+  static Mutation comparesOnlyTerms() {
+    return Mutation.skips(
+        "shard.replica.ReplicaDriver", "receive", "shard.replica.RepeatedEntries.check", _ -> {});
+  }
+
   static Mutation admitsAClone() {
     return Mutation.skips(
         "peer.DiskCopies",

@@ -199,6 +199,9 @@ public enum Mutant {
   /** Replicas that contradict each other keep serving (safety rule 3b). */
   GOES_ON_AFTER_A_FORK(Mutation.returns("shard.replica.Contradictions", "stops", false)),
 
+  /** Entries with the same index and term count as equal, whatever they hold (safety rule 3b). */
+  COMPARES_ONLY_TERMS(DiskCopyMutations.comparesOnlyTerms()),
+
   /** A leaderless replica enters an epoch though it lacks forgotten deletions (safety rule 3b). */
   ENTERS_WITHOUT_DELETIONS(
       Mutation.returns("shard.machine.RegisterMachine", "hasMissedDeletions", false)),

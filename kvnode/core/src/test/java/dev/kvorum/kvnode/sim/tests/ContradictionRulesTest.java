@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -85,6 +86,43 @@ class ContradictionRulesTest {
       cluster.kill(witness); // the administrator chooses the history of the others
       cluster.pass(5_000);
       assertInstanceOf(Outcome.Missing.class, cluster.find("k"));
+    }
+  }
+
+  /**
+   * The copy has forgotten an election, so its term gets a second leader. Otherwise the replica
+   * with the first history skips the entries of the second one, and differs in silence.
+   */
+  @Test
+  void rule3b_twoHistoriesOfOneTermAreToldApartByTheirContent() {
+    try (var cluster = ofThree(EngineKind.MEMORY)) {
+      SimNode witness = cluster.leader();
+      SimNode old = cluster.others(witness).getFirst();
+      SimNode lagging = cluster.others(witness).getLast();
+      DiskImage image = old.image();
+      cluster.isolate(lagging);
+      cluster.transferLeadership(old);
+      cluster.write(put("k", "longer than the entries that replace it".repeat(10)));
+      long term = cluster.replica(old).status().term();
+      cluster.pass(500);
+      cluster.kill(witness);
+      cluster.history().group(ShardDescriptor.META).allowFork();
+      cluster.history().group(cluster.shard()).allowFork();
+      old.restore(image);
+      cluster.boot(old);
+      cluster.rejoin(lagging);
+      cluster.until(
+          "they elect", () -> cluster.replica(old).leads() || cluster.replica(lagging).leads());
+      cluster.write(put("k", "w"));
+      assertEquals(term, cluster.replica(old).status().term());
+
+      cluster.boot(witness);
+      cluster.pass(5_000);
+
+      for (SimNode node : cluster.nodes()) {
+        assertInstanceOf(
+            Outcome.NoLeader.class, read(cluster, node, ClusterState.DEFAULT_KEYSPACE, STALE));
+      }
     }
   }
 

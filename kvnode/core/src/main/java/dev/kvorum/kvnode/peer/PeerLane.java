@@ -25,7 +25,7 @@ final class PeerLane implements Runnable {
 
   private static final System.Logger LOG = System.getLogger(PeerLane.class.getName());
 
-  private static final String SUSPENDED = "another node has refused this one";
+  private static final String SUSPENDED = "this node may not take part";
   private static final String NO_REPLY = "the lane was renewed, and no reply came";
   private static final String OLD_LEVEL = "the other node doesn't know the cluster's feature level";
 

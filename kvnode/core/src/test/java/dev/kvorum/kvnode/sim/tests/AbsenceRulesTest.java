@@ -132,7 +132,7 @@ class AbsenceRulesTest {
     if (number % 2 == 0) {
       return ScriptedLog.with(id, ScriptedLog.add("counter" + number, 1));
     }
-    long max = 100 + number; // the checkers tell transactions apart by this bound
+    long max = 100L + number; // the checkers tell transactions apart by this bound
     return new Transaction(
         Stream.of("counter" + number, number + "beside")
             .<Transaction.Op>map(key -> ScriptedLog.add(key, 1, 0, max, OptionalLong.empty()))
@@ -183,7 +183,7 @@ class AbsenceRulesTest {
     Outcome.OfRead any =
         read(laptop, DEFAULT_KEYSPACE, "k", new Consistency.Stale(Optional.empty()));
     long ageMillis = assertInstanceOf(Outcome.Found.class, any).staleness().orElseThrow() / MILLI;
-    assertEquals((cluster.now() - leftNanos) / MILLI, ageMillis, 1_000.0);
+    assertEquals((cluster.now() - leftNanos) / (double) MILLI, ageMillis, 1_000.0);
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,11 +50,8 @@ class FreezeProcessTest {
           Thread.sleep(LONG_ABSENCE.plusSeconds(1));
           cluster.resume(FROZEN);
 
-          for (Socket waiting : List.of(busy, unaccepted)) {
-            String answer = new String(waiting.getInputStream().readAllBytes(), US_ASCII);
-            assertTrue(
-                answer.startsWith("HTTP/1.1 503") && answer.contains("node-was-away"), answer);
-          }
+          assertDropped(busy);
+          assertDropped(unaccepted);
         }
         assertEquals(-1, idle.getInputStream().read(), "closed when the node takes writes again");
       }
@@ -68,10 +66,50 @@ class FreezeProcessTest {
     }
   }
 
+  /** Helidon accepts nothing while silent connections hold the last places. */
+  @Test
+  @Tag("slow")
+  void aWriteThatWaitsBehindAFullPortIsDroppedToo() throws Exception {
+    List<Socket> sockets = new ArrayList<>();
+    try (var cluster = ProcessCluster.of(FreezeProcessTest::node, folder, 3)) {
+      cluster.startAll();
+      cluster.awaitReady();
+      String head = "";
+      while (!head.contains("Connection: close")) {
+        sockets.add(connect(cluster));
+        send(sockets.getLast(), "HEAD /kv/default/k HTTP/1.1\r\nHost: localhost\r\n\r\n");
+        head = readHead(sockets.getLast());
+      }
+      cluster.pause(FROZEN);
+      for (int silent = 0; silent < 100; silent++) {
+        sockets.add(connect(cluster));
+      }
+      sockets.add(connect(cluster));
+      sendPut(sockets.getLast(), "behind");
+      Thread.sleep(LONG_ABSENCE.plusSeconds(1));
+      cluster.resume(FROZEN);
+
+      assertDropped(sockets.getLast());
+    } finally {
+      for (Socket socket : sockets) {
+        socket.close();
+      }
+    }
+  }
+
+  private static void assertDropped(Socket waiting) throws IOException {
+    String head = readHead(waiting);
+    assertTrue(head.startsWith("HTTP/1.1 503"), head);
+    String body = new String(waiting.getInputStream().readAllBytes(), US_ASCII);
+    assertTrue(body.contains("node-was-away"), body);
+  }
+
   private static ProcessBuilder node(List<String> arguments) {
     ProcessBuilder node = PackagedNode.command(arguments);
     node.environment()
-        .put("JAVA_TOOL_OPTIONS", "-Dkvorum.test.longAbsenceSeconds=" + LONG_ABSENCE.toSeconds());
+        .put(
+            "JAVA_TOOL_OPTIONS",
+            "-Xmx64m -Dkvorum.test.longAbsenceSeconds=" + LONG_ABSENCE.toSeconds());
     return node;
   }
 
@@ -86,10 +124,13 @@ class FreezeProcessTest {
         ("PUT /kv/default/%s?timeout=30s HTTP/1.1\r\nHost: localhost\r\n"
                 + "Idempotency-Key: %s\r\nContent-Length: 1\r\n\r\nv")
             .formatted(key, key);
+    send(socket, request);
+  }
+
+  private static void send(Socket socket, String request) throws IOException {
     socket.getOutputStream().write(request.getBytes(US_ASCII));
   }
 
-  /** The response to a put has no body. */
   private static String readHead(Socket socket) throws IOException {
     var head = new StringBuilder();
     while (head.indexOf("\r\n\r\n") < 0) {

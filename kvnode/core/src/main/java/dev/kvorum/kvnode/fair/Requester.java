@@ -22,7 +22,7 @@ public record Requester(Tenant tenant, Client client) {
      */
     boolean cutOffIfSlow();
 
-    /** When the node took the connection, by the monotonic clock. */
+    /** The earliest time at which the client may have connected, by the monotonic clock. */
     default OptionalLong connectedNanos() {
       return OptionalLong.empty();
     }

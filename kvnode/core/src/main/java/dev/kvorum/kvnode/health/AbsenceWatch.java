@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Decides whether this node was away, from the signs that docs/internals/time.md lists. Each
@@ -34,6 +35,7 @@ public final class AbsenceWatch implements TimeAway {
   private static final long TICK_NANOS_MAX = Duration.ofMillis(100).toNanos();
 
   private static final int MISSED_MAX = 8;
+  private static final int UNLOGGED_MAX = 8;
   private static final int READINGS_MAX = 3;
 
   /**
@@ -47,13 +49,14 @@ public final class AbsenceWatch implements TimeAway {
   private record Missed(long noticedNanos, long nanos) {}
 
   private final Clock clock;
+  private final LongSupplier expectedLeadMillis;
   private final List<Consumer<EventLog>> unlogged = new ArrayList<>();
   private volatile Reading last;
   private volatile boolean hasTicked;
   private volatile long returnNanos;
   private volatile long sleptNanos;
   private volatile List<Missed> missed = List.of();
-  private volatile boolean isCatchingUp;
+  private volatile boolean dropsAllWrites;
   private volatile OptionalLong caughtUpNanos = OptionalLong.empty();
 
   /** The sum of the absences between which the node has run too briefly to catch up. */
@@ -62,8 +65,13 @@ public final class AbsenceWatch implements TimeAway {
   /** The running time since the first of those absences, or since they became long. */
   private long ranNanos;
 
-  AbsenceWatch(Clock clock) {
+  /**
+   * @param expectedLeadMillis how far the date that the node expects is ahead of the monotonic
+   *     clock
+   */
+  AbsenceWatch(Clock clock, LongSupplier expectedLeadMillis) {
     this.clock = clock;
+    this.expectedLeadMillis = expectedLeadMillis;
     last = readAll();
     returnNanos = last.nanos();
   }
@@ -85,9 +93,14 @@ public final class AbsenceWatch implements TimeAway {
   }
 
   @Override
-  public boolean dropsWritesOf(long arrivalNanos) {
+  public boolean dropsAllWrites() {
     lookIfDue();
-    return isCatchingUp
+    return dropsAllWrites;
+  }
+
+  @Override
+  public boolean dropsWritesOf(long arrivalNanos) {
+    return dropsAllWrites()
         || caughtUpNanos.isPresent() && arrivalNanos - caughtUpNanos.getAsLong() < 0;
   }
 
@@ -151,7 +164,9 @@ public final class AbsenceWatch implements TimeAway {
       miss(slept, now);
       addAbsence(slept, now, "sleep");
     }
-    addForwardStep(stepMillis, now, "date");
+    // A clock that only catches up with the expected date shows no time that the node has missed.
+    long beyondExpectedMillis = after.dateLeadMillis() - expectedLeadMillis.getAsLong();
+    addForwardStep(Math.min(stepMillis, beyondExpectedMillis), now, "date");
     if (Math.abs(stepMillis) >= LOGGED_STEP_MILLIS_MIN) {
       long millis = stepMillis;
       logLater(log -> log.clockJump(millis));
@@ -171,9 +186,9 @@ public final class AbsenceWatch implements TimeAway {
     ranNanos += nanos;
     if (ranNanos >= CATCH_UP.toNanos()) {
       awayNanos = 0;
-      if (isCatchingUp) {
+      if (dropsAllWrites) {
         caughtUpNanos = OptionalLong.of(now);
-        isCatchingUp = false;
+        dropsAllWrites = false;
       }
     }
   }
@@ -183,14 +198,14 @@ public final class AbsenceWatch implements TimeAway {
       return;
     }
     returnNanos = now;
-    if (awayNanos == 0 && !isCatchingUp) {
+    if (awayNanos == 0 && !dropsAllWrites) {
       ranNanos = 0;
     }
     awayNanos += nanos;
     if (awayNanos > LONG.toNanos()) {
       long millis = NANOSECONDS.toMillis(awayNanos);
       logLater(log -> log.wasAway(millis, sign));
-      isCatchingUp = true;
+      dropsAllWrites = true;
       ranNanos = 0;
       awayNanos = 0;
     }
@@ -209,7 +224,7 @@ public final class AbsenceWatch implements TimeAway {
   }
 
   private void logLater(Consumer<EventLog> event) {
-    if (unlogged.size() < MISSED_MAX) {
+    if (unlogged.size() < UNLOGGED_MAX) {
       unlogged.add(event);
     }
   }

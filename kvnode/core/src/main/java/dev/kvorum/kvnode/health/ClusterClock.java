@@ -67,10 +67,10 @@ public final class ClusterClock implements Clock {
 
   public ClusterClock(Clock own, long self, Duration outageLimit) {
     this.own = own;
-    absences = new AbsenceWatch(own);
     this.self = self;
     outageMillisMax = outageLimit.toMillis();
     estimate = guess(ownOffsetMillis());
+    absences = new AbsenceWatch(own, () -> estimate.offsetMillis());
   }
 
   /** A clock whose battery is empty or that is damaged usually has a date outside these years. */
@@ -152,7 +152,7 @@ public final class ClusterClock implements Clock {
     if (report.expectedMillis().isPresent()) {
       long offset = report.expectedMillis().getAsLong() - answeredMillis;
       if (estimate.wasAgreed()) {
-        absences.isBehindPeer(offset - latestKnownOffset(node));
+        absences.isBehindPeer(offset - latestKnownOffset(node, offset));
       } else {
         estimate = new Estimate(offset, true, askedNanos, report.jumps());
       }
@@ -160,8 +160,14 @@ public final class ClusterClock implements Clock {
     }
   }
 
-  /** A lead counts as an absence only once, though many answers of several nodes show it. */
-  private long latestKnownOffset(long node) {
+  /**
+   * A lead counts as an absence only once, though the answers of several nodes and a step of this
+   * machine's date may all show it.
+   */
+  private long latestKnownOffset(long node, long offsetMillis) {
+    if (Math.abs(ownOffsetMillis() - offsetMillis) <= TOLERANCE_MILLIS) {
+      return offsetMillis;
+    }
     return expectedByPeers.entrySet().stream()
         .filter(peer -> peer.getKey() == node || nanos() - peer.getValue().freshUntilNanos() < 0)
         .mapToLong(peer -> peer.getValue().offsetMillis())

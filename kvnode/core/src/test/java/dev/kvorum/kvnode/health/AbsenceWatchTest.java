@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AbsenceWatchTest {
 
   private final FakeClock clock = new FakeClock();
-  private final AbsenceWatch watch = new AbsenceWatch(clock);
+  private final AbsenceWatch watch = new AbsenceWatch(clock, () -> 0);
   private final EventLog events = new EventLog(clock, new ClusterMap());
   private final CapturedLog logged = new CapturedLog(EventLog.class.getName());
 
@@ -96,7 +96,7 @@ class AbsenceWatchTest {
 
   @Test
   void aSlowStartIsNoAbsence() {
-    var starting = new AbsenceWatch(clock);
+    var starting = new AbsenceWatch(clock, () -> 0);
     long connected = clock.nanos();
     clock.passMillis(600_000);
     starting.tick(events);

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.shard.machine.DateJumps;
+import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.replica.FakeClock;
 import java.time.Duration;
 import java.util.HashMap;
@@ -119,6 +121,30 @@ class ClusterClockTest {
     }
     hear(3, -DAY, -DAY);
     assertEquals(right.wallMillis() - DAY, clock.agreedDate().orElseThrow().millis());
+  }
+
+  /**
+   * All clocks of this machine stand still, and its date is corrected before or after the pings.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aPauseOfTheMachineCountsOnceThoughTwoSignsShowIt(boolean isCorrectedFirst) {
+    hear(3, 0, 0, 0);
+    clock.away().tick(new EventLog(own, new ClusterMap()));
+    long before = own.nanos();
+    right.passMillis(35_000);
+    if (isCorrectedFirst) {
+      own.jumpMillis(35_000);
+    }
+    for (int node = 1; node < 3; node++) {
+      long date = right.wallMillis();
+      pass(1);
+      clock.heard(node, new DateReport(date, OptionalLong.of(date), DateJumps.NONE), own.nanos());
+      clock.compare(List.of(0L, 1L, 2L));
+    }
+    own.jumpMillis(right.wallMillis() - own.wallMillis());
+
+    assertEquals(35e9, clock.away().missedSince(before), 1e7);
   }
 
   /** The first nodes answer a ping, with clocks that are so far off. The first one is this node. */

@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.http.auth.CrossSiteFilter;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpOptions;
 import dev.kvorum.kvnode.http.common.Service;
+import dev.kvorum.kvnode.http.connection.AcceptQueue;
 import dev.kvorum.kvnode.http.connection.ClientSocket;
 import dev.kvorum.kvnode.http.connection.Connections;
 import dev.kvorum.kvnode.http.metrics.Metrics;
@@ -135,6 +136,7 @@ final class Listener {
             .useNio(false) // its socket has one buffer of 8 KiB instead of two
             .connectionOptions(
                 SocketOptions.builder().tcpNoDelay(true).readTimeout(Duration.ZERO).build())
+            .backlog(AcceptQueue.LENGTH)
             .maxTcpConnections(memory.connectionsMax())
             .maxPayloadSize(HttpLimits.DISCARD_BYTES_MAX)
             .idleConnectionTimeout(NO_END)

@@ -98,7 +98,7 @@ final class Proposals implements StateMachine.Applied {
   void take(PendingWrite write, long now) {
     if (!core.acceptsProposals()
         || isForAnotherTerm(write)
-        || context.clock().away().dropsWritesOf(now)) {
+        || context.clock().away().dropsAllWrites()) {
       write.end(new WriteResult.NotLeader(leaderNode()));
     } else if (writes.size() >= context.limits().queuedMax()) {
       write.end(new Outcome.Busy(Limit.REPLICA_QUEUE));

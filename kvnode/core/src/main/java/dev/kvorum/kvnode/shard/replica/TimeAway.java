@@ -15,7 +15,7 @@ public interface TimeAway {
    */
   Duration LONG = Duration.ofSeconds(Long.getLong("kvorum.test.longAbsenceSeconds", 60));
 
-  /** Within this running time a node has read all that has waited for it. */
+  /** Within this running time a node has read what its peers and its own queues had for it. */
   Duration CATCH_UP = Duration.ofSeconds(2);
 
   /** For a clock that nobody watches. */
@@ -32,6 +32,11 @@ public interface TimeAway {
         }
 
         @Override
+        public boolean dropsAllWrites() {
+          return false;
+        }
+
+        @Override
         public boolean dropsWritesOf(long arrivalNanos) {
           return false;
         }
@@ -43,10 +48,13 @@ public interface TimeAway {
   /** How much time may have passed since that moment without the monotonic clock counting it. */
   long missedSince(long nanos);
 
+  /** Whether the node has run for less than {@link #CATCH_UP} since a long absence. */
+  boolean dropsAllWrites();
+
   /**
    * Whether a write may have waited through a long absence (safety rule A31).
    *
-   * @param arrivalNanos when the node took the write, or the connection on which it came
+   * @param arrivalNanos when its connection has reached the node
    */
   boolean dropsWritesOf(long arrivalNanos);
 }

@@ -42,6 +42,7 @@ public final class Connections implements ServerConnectionSelector {
   private final HttpLimits.Timeouts timeouts;
   private final Function<HelidonSocket, ClientSocket> sockets;
   private final ClientStallTimer.WaitLimits waitLimits;
+  private final AcceptQueue acceptQueue = new AcceptQueue();
   private final Set<TrackedConnection> open = ConcurrentHashMap.newKeySet();
   private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicInteger watches = new AtomicInteger();
@@ -87,7 +88,11 @@ public final class Connections implements ServerConnectionSelector {
 
   @Override
   public ServerConnection connection(ConnectionContext context) {
+    long arrivalNanos = acceptQueue.accept(System.nanoTime());
     ConnectionMemory.Place place = memory.take(timeouts.stalledClient());
+    if (!memory.hasSparePlace()) {
+      acceptQueue.filled(System.nanoTime());
+    }
     var wait =
         new ClientStallTimer(
             () -> stallChecks, () -> place.isLasting() ? waitLimits : SPARE_LIMITS);
@@ -95,7 +100,14 @@ public final class Connections implements ServerConnectionSelector {
     Runnable refuse = () -> refuse(context, socket);
     var watched = TrackedContext.of(context, socket, wait, place, refuse);
     return new TrackedConnection(
-        this, http1.connection(watched), watched.requests(), wait, socket, place, refuse);
+        this,
+        http1.connection(watched),
+        watched.requests(),
+        wait,
+        socket,
+        place,
+        refuse,
+        arrivalNanos);
   }
 
   private void refuse(ConnectionContext context, ClientSocket socket) {
@@ -137,7 +149,9 @@ public final class Connections implements ServerConnectionSelector {
    * can't do that itself: it may not even be accepted yet.
    */
   public void freeSparePlaces() {
-    if (!memory.hasSparePlace()) {
+    if (memory.hasSparePlace()) {
+      acceptQueue.hasRoom();
+    } else {
       open.stream()
           .filter(connection -> !connection.isLasting() && !connection.idle())
           .forEach(TrackedConnection::cutOffIfSlow);
@@ -150,7 +164,7 @@ public final class Connections implements ServerConnectionSelector {
    */
   public void closeOutdated() {
     long now = System.nanoTime();
-    if (away.dropsWritesOf(closedOutdatedNanos) && !away.dropsWritesOf(now)) {
+    if (away.dropsWritesOf(closedOutdatedNanos) && !away.dropsAllWrites()) {
       closedOutdatedNanos = now;
       open.stream().filter(this::isOutdated).forEach(connection -> connection.close(false));
     }

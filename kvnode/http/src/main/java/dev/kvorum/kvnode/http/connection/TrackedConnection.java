@@ -61,7 +61,7 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
   private final PipelinePace pace;
   private final ConnectionMemory.Place place;
   private final Runnable refuse;
-  private final OptionalLong connectedNanos = OptionalLong.of(System.nanoTime());
+  private final OptionalLong connectedNanos;
   private final AtomicReference<State> state = new AtomicReference<>(State.IDLE);
 
   private final Requester withoutTenant = new Requester(Requester.NODE.tenant(), this);
@@ -83,6 +83,7 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
    * @param requests the bytes that {@code http} reads
    * @param wait times its reads and writes
    * @param refuse tells the client that the node has no room for the connection
+   * @param arrivalNanos the earliest time at which the client may have connected
    */
   TrackedConnection(
       Connections owner,
@@ -91,7 +92,9 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
       ClientStallTimer wait,
       ClientSocket socket,
       ConnectionMemory.Place place,
-      Runnable refuse) {
+      Runnable refuse,
+      long arrivalNanos) {
+    connectedNanos = OptionalLong.of(arrivalNanos);
     this.place = place;
     this.refuse = refuse;
     this.socket = socket;

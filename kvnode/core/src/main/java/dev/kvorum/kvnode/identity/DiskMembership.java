@@ -147,6 +147,12 @@ public final class DiskMembership {
     mark(FORKED + shard);
   }
 
+  /** To be called when the forked replica has left this node. */
+  public void unmarkForked(long shard) throws IOException {
+    disk.delete(FORKED + shard);
+    disk.forceDirectory("");
+  }
+
   public List<Long> forkedShards() throws IOException {
     return disk.list("").stream()
         .filter(name -> name.matches(FORKED + "\\d{1,18}"))

@@ -52,6 +52,7 @@ final class ContradictionFeature implements NodeFeature {
     if (now - nextCheck >= 0) {
       nextCheck = now + CHECK_NANOS;
       contradictions.forks().forEach(this::noteFork);
+      node.map().state().ifPresent(this::endForksOfFormerReplicas);
       node.map().state().ifPresent(this::followReportedForks);
     }
   }
@@ -76,6 +77,18 @@ final class ContradictionFeature implements NodeFeature {
           "the replicas of shard %d contradict each other, because a node has started from an old copy of its disk: %s. This replica stops serving and keeps its files. Salvage the disks as docs/operate/disk-copies.md says"
               .formatted(shard, because));
       disk.write("the fork of shard " + shard, () -> membership.markForked(shard));
+    }
+  }
+
+  /** Otherwise a node whose replica was replaced stops the sound ones whenever it runs. */
+  private void endForksOfFormerReplicas(ClusterState state) {
+    for (long shard : contradictions.forks().keySet()) {
+      if (state.shard(shard).flatMap(found -> found.placeOn(node.self().node())).isEmpty()
+          && node.local().replicaOfShard(shard).isEmpty()
+          && notedForks.remove(shard)) {
+        contradictions.endFork(shard);
+        disk.write("the end of the fork of shard " + shard, () -> membership.unmarkForked(shard));
+      }
     }
   }
 

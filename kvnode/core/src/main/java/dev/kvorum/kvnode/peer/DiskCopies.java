@@ -36,11 +36,15 @@ final class DiskCopies {
   /** A second process, and how often the original had answered when it appeared. */
   private record Rival(Hello hello, long answersBefore) {}
 
+  /** A process that stays refused, also when its original answers no more. */
+  private record Clone(Hello hello, PeerAddress original) {}
+
   private record Refusal(RefusedCopy copy, long atNanos) {}
 
   private final LongSupplier nanos;
   private final Map<Long, Original> originals = new HashMap<>();
   private final Map<Long, Rival> rivals = new HashMap<>();
+  private final Map<Long, Clone> clones = new HashMap<>();
   private final Map<Long, Refusal> refusals = new HashMap<>();
 
   DiskCopies(LongSupplier nanos) {
@@ -70,24 +74,52 @@ final class DiskCopies {
    */
   synchronized Optional<PeerRefusal> refusalOfSecond(Hello hello, String host) {
     long node = hello.self().node();
-    return originalBeside(hello)
-        .map(
-            original -> {
-              Rival rival = rivals.get(node);
-              if (rival == null || !rival.hello().isOfSameProcess(hello)) {
-                rival = new Rival(hello, original.answers());
-                rivals.put(node, rival);
-              }
-              return original.answers() - rival.answersBefore() < ANSWERS_AS_PROOF
-                  ? PeerAdmission.stillAnswers(node, original.address())
-                  : PeerAdmission.clone(node, original.address(), addressOf(hello, host));
-            });
+    Optional<PeerAddress> ofOriginal = originalOfClone(hello);
+    Optional<Original> original = originalBeside(hello);
+    if (ofOriginal.isEmpty() && original.isPresent()) {
+      if (answersSinceArrival(hello, original.get()) < ANSWERS_AS_PROOF) {
+        return Optional.of(PeerAdmission.stillAnswers(node, original.get().address()));
+      }
+      ofOriginal = original.map(Original::address);
+      // Without the id of its run, a clone looks like the next start of its original.
+      if (!hello.run().equals(Hello.Run.UNTOLD)) {
+        clones.put(node, new Clone(hello, ofOriginal.orElseThrow()));
+      }
+    }
+    return ofOriginal.map(address -> PeerAdmission.clone(node, address, addressOf(hello, host)));
+  }
+
+  private long answersSinceArrival(Hello second, Original original) {
+    Rival rival = rivals.get(second.self().node());
+    if (rival == null || !rival.hello().isOfSameProcess(second)) {
+      rival = new Rival(second, original.answers());
+      rivals.put(second.self().node(), rival);
+    }
+    return original.answers() - rival.answersBefore();
+  }
+
+  /** Empty unless this hello is of a proven clone. */
+  private Optional<PeerAddress> originalOfClone(Hello hello) {
+    return Optional.ofNullable(clones.get(hello.self().node()))
+        .filter(clone -> clone.hello().run().id() == hello.run().id())
+        .map(Clone::original);
+  }
+
+  /** Whether a start that meta has registered may be that of a clone, which one node has let in. */
+  synchronized boolean mayBeOfClone(long node, long boot) {
+    Clone clone = clones.get(node);
+    return clone != null && clone.hello().self().boot() == boot
+        || answering(node).filter(original -> original.hello().self().boot() < boot).isPresent();
   }
 
   /** This node has refused a process for good, as a copy of a disk. */
   synchronized void refused(Hello hello, String host) {
     long node = hello.self().node();
-    String original = originalBeside(hello).map(found -> found.address().toString()).orElse("");
+    String original =
+        originalOfClone(hello)
+            .or(() -> originalBeside(hello).map(Original::address))
+            .map(PeerAddress::toString)
+            .orElse("");
     var copy = new RefusedCopy(node, addressOf(hello, host), original);
     refusals.put(node, new Refusal(copy, nanos.getAsLong()));
   }
@@ -102,12 +134,17 @@ final class DiskCopies {
 
   synchronized void forget(Collection<Long> removedNodes) {
     refusals.keySet().removeIf(removedNodes::contains);
+    clones.keySet().removeIf(removedNodes::contains);
   }
 
   private Optional<Original> originalBeside(Hello hello) {
-    return Optional.ofNullable(originals.get(hello.self().node()))
-        .filter(original -> nanos.getAsLong() - original.atNanos() < ANSWER_NANOS)
+    return answering(hello.self().node())
         .filter(original -> !original.hello().isOfSameProcess(hello));
+  }
+
+  private Optional<Original> answering(long node) {
+    return Optional.ofNullable(originals.get(node))
+        .filter(original -> nanos.getAsLong() - original.atNanos() < ANSWER_NANOS);
   }
 
   /** A cloned machine may announce the address of its original, which doesn't help to find it. */

@@ -247,6 +247,13 @@ final class LocalNode {
     }
   }
 
+  /** As {@link #recordBoot}, for a start that the cluster map has. */
+  void expectBoot(long node, long boot) {
+    if (!copies.mayBeOfClone(node, boot)) {
+      recordBoot(node, boot);
+    }
+  }
+
   long bootSeen(long node) {
     return boots.getOrDefault(node, 0L);
   }

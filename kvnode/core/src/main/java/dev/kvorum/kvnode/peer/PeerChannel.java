@@ -108,11 +108,11 @@ final class PeerChannel implements ByteChannel {
     return tls.filter(TlsChannel::isClosedByPeer).isPresent();
   }
 
-  /** For its addresses. */
   String remoteHost() {
     return socket().getInetAddress().getHostAddress();
   }
 
+  /** For its addresses. */
   Socket socket() {
     return socket.channel().socket();
   }

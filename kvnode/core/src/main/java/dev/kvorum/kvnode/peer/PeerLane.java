@@ -229,8 +229,9 @@ final class PeerLane implements Runnable {
     try {
       PeerChannel channel = local.dialer().dial(address, purpose, _ -> {});
       unused = Optional.of(channel);
-      greet(channel, address, purpose.renewal());
-      if (replace(current, channel)) {
+      Hello theirs = greet(channel, address, purpose.renewal());
+      // The connection to a process that has ended is about to break, and is then dialed anew.
+      if (theirs.isOfSameProcess(greeting.orElseThrow()) && replace(current, channel)) {
         unused = Optional.empty();
         log(Level.INFO, "peer lane renewed", address, "");
       }

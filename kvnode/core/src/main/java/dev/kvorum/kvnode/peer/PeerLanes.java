@@ -186,7 +186,7 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
 
   @Override
   public void expectBoot(long node, long boot) {
-    local.recordBoot(node, boot);
+    local.expectBoot(node, boot);
   }
 
   @Override

@@ -70,7 +70,7 @@ public final class SimulatedAdmission {
   }
 
   public void expectBoot(long node, long boot) {
-    local.recordBoot(node, boot);
+    local.expectBoot(node, boot);
   }
 
   public void setRemovedNodes(Collection<Long> removed) {

@@ -40,6 +40,11 @@ public final class Contradictions {
     forks.putIfAbsent(shard, because);
   }
 
+  /** The replica that contradicted its leader has left this node. */
+  public void endFork(long shard) {
+    forks.remove(shard);
+  }
+
   /** A live view of the shards whose replica here contradicts a leader, each with the reason. */
   public Map<Long, String> forks() {
     return forks;

@@ -2,11 +2,16 @@ package dev.kvorum.kvnode.sim.tests;
 
 import static dev.kvorum.kvnode.sim.tests.Commands.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.peer.RefusedCopy;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.world.DiskImage;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.time.Duration;
@@ -67,6 +72,35 @@ class CloneRulesTest {
       cluster.kill(cluster.node(1));
       cluster.pass(2_000);
       assertInstanceOf(Outcome.Created.class, cluster.write(put("k", "needs the original")));
+    }
+  }
+
+  /** Otherwise all nodes learn the clone's start from meta, and refuse the original. */
+  @Test
+  void rule3a_aCloneThatOnlyMetasLeaderAdmitsEvictsNobody() {
+    var shape = new Scenario.Shape(5, 1, 3, EngineKind.MEMORY);
+    try (var cluster = DirectedCluster.of(shape, DirectedCluster.ROOMY, DirectedCluster.WAL)) {
+      cluster.raiseLevel();
+      cluster.pass(2_000);
+      SimNode leader = cluster.leaderOf(ShardDescriptor.META);
+      SimNode original = cluster.others(leader).getFirst();
+      cluster.cut(leader, original);
+      cluster.network().disconnect(leader, original);
+      cluster.pass(1_000);
+      List<SimNode> peers = cluster.others(original);
+      SimNode clone = cluster.add();
+      clone.restore(original.image());
+      cluster.boot(clone);
+      cluster.pass(500);
+      cluster.registerStart(clone);
+      cluster.pass(5_000);
+      cluster.mend(leader, original);
+      peers.forEach(peer -> cluster.network().disconnect(peer, original));
+      cluster.pass(10_000);
+
+      assertEquals(SimNode.State.UP, original.state());
+      assertFalse(original.isSuspended());
+      assertTrue(!clone.runs() || clone.isSuspended());
     }
   }
 

@@ -86,6 +86,17 @@ class ContradictionRulesTest {
       cluster.kill(witness); // the administrator chooses the history of the others
       cluster.pass(5_000);
       assertInstanceOf(Outcome.Missing.class, cluster.find("k"));
+
+      long shard = cluster.shard();
+      SimNode spare = cluster.add();
+      cluster.join(spare);
+      cluster.until("it has joined", () -> cluster.map().node(spare.id()).isPresent());
+      cluster.beginMove(shard, witness, spare);
+      cluster.until("the replica is replaced", () -> !cluster.isPlaced(shard, witness));
+      cluster.boot(witness);
+      cluster.pass(10_000);
+      assertInstanceOf(Outcome.Created.class, cluster.write(old, put("m", "w")));
+      assertEquals(List.of(), witness.local().orElseThrow().health().own().forked());
     }
   }
 

@@ -73,7 +73,9 @@ public record Scenario(
     /** A heavy and a light user compete for nodes with a small heap. */
     SHARED(Feature.ADMINISTRATOR),
     /** Months pass, with outages and wrong dates in place of the usual clients and faults. */
-    AGED(Feature.LEADERLESS);
+    AGED(Feature.LEADERLESS),
+    /** Nodes come back from pauses of hours, from sleeps and from old disks, and are cloned. */
+    RETURNED(Feature.LEADERLESS, Feature.WRITERS);
 
     private final Set<Feature> features;
 
@@ -195,9 +197,9 @@ public record Scenario(
     return isShared() && random("shared keyspace").nextInt(4) == 0;
   }
 
-  /** Whether the run skips days and months. */
-  public boolean isAged() {
-    return streams.kind() == Kind.AGED;
+  /** Whether the run skips time, in which monotonic clocks must not drift. */
+  public boolean skipsTime() {
+    return streams.kind() == Kind.AGED || streams.kind() == Kind.RETURNED;
   }
 
   /** Whether a fault may cost a node its data: with its disk, or by a power failure. */
@@ -289,7 +291,7 @@ public record Scenario(
    * such clocks.
    */
   private Duration outageLimit() {
-    return isDirected() || isAged() ? ClusterClock.DEFAULT_OUTAGE_LIMIT : Duration.ofMinutes(1);
+    return isDirected() || skipsTime() ? ClusterClock.DEFAULT_OUTAGE_LIMIT : Duration.ofMinutes(1);
   }
 
   /** Half of the upgrades stay open for a while, so that nodes can go back. */

@@ -56,6 +56,27 @@ final class ScenarioGenerator {
           Feature.DISTANCES,
           Feature.LATE_SLICES);
 
+  /** The other features need the clients and the administrators of the usual run. */
+  private static final Set<Feature> FEATURES_OF_RETURNED_SEEDS =
+      Set.of(
+          Feature.LEADERLESS,
+          Feature.WRITERS,
+          Feature.SMALL_JOURNALS,
+          Feature.DISTANCES,
+          Feature.SLOW_READS,
+          Feature.LATE_SLICES);
+
+  /** These faults cost a node its data or its date, which those seeds plan by themselves. */
+  private static final Set<Fault> NOT_IN_RETURNED_SEEDS =
+      Set.of(
+          Fault.WIPED_DISK,
+          Fault.DAMAGE,
+          Fault.DAMAGED_ENGINE,
+          Fault.LOST_STATE,
+          Fault.SHARED_ERRORS,
+          Fault.IMPOSTOR,
+          Fault.WALL_JUMP);
+
   private final Kind kind;
   private final RandomStreams streams;
   private final Set<Feature> features = EnumSet.noneOf(Feature.class);
@@ -71,6 +92,9 @@ final class ScenarioGenerator {
     }
     if (kind == Kind.AGED) {
       features.retainAll(FEATURES_OF_AGED_SEEDS);
+    }
+    if (kind == Kind.RETURNED) {
+      features.retainAll(FEATURES_OF_RETURNED_SEEDS);
     }
     if (kind == Kind.SHARED) {
       features.remove(Feature.LARGE_DATA); // a copy of one large value would take a minute
@@ -110,7 +134,7 @@ final class ScenarioGenerator {
     return switch (kind) {
       case LEADERLESS, AGED -> 0;
       case SHARED -> 1;
-      case TRANSACTED, RECORDED, RECOVERED, INTERRUPTED -> load.nextInt(3, 4);
+      case TRANSACTED, RECORDED, RECOVERED, INTERRUPTED, RETURNED -> load.nextInt(3, 4);
       case STEADY, RESHAPED, DECEIVED, BACKED_UP, COUNTED, COMPARED, ZONED -> load.nextInt(3, 11);
     };
   }
@@ -134,6 +158,9 @@ final class ScenarioGenerator {
     if (kind == Kind.LEADERLESS || kind == Kind.RECOVERED) {
       shards = 1;
       replicas = 3;
+    }
+    if (kind == Kind.RETURNED && replicas == 3 && random.nextInt(6) == 0) {
+      replicas = 5; // only these clusters can give up two nodes
     }
     return new Shape(nodes(replicas, random), shards, replicas, engine());
   }
@@ -229,6 +256,7 @@ final class ScenarioGenerator {
   private Set<Fault> faults(Shape shape) {
     Stream<Fault> drawn =
         Stream.of(Fault.values())
+            .filter(fault -> kind != Kind.RETURNED || !NOT_IN_RETURNED_SEEDS.contains(fault))
             .sorted(Comparator.comparingLong(fault -> streams.deciding(fault).nextLong()))
             .limit(streams.of("fault count").nextInt(2, 7));
     Set<Enum<?>> chosen = new HashSet<>(features);
@@ -262,7 +290,8 @@ final class ScenarioGenerator {
       case COUNTED -> Stream.of(coin ? Fault.RETURNING_LEADER : Fault.DEAF_FOLLOWER);
       case TRANSACTED, RECORDED -> coin ? Stream.of(Fault.WALL_JUMP) : Stream.empty();
       case INTERRUPTED -> Stream.of(Fault.SHARED_ERRORS, coin ? Fault.KILL : Fault.SLOW_BACKGROUND);
-      case STEADY, RESHAPED, BACKED_UP, COMPARED, ZONED, RECOVERED, SHARED, AGED -> Stream.empty();
+      case STEADY, RESHAPED, BACKED_UP, COMPARED, ZONED, RECOVERED, SHARED, AGED, RETURNED ->
+          Stream.empty();
     };
   }
 }

@@ -40,6 +40,7 @@ import dev.kvorum.kvnode.sim.faults.Nemesis;
 import dev.kvorum.kvnode.sim.faults.RebuildDrill;
 import dev.kvorum.kvnode.sim.faults.RollingUpgrade;
 import dev.kvorum.kvnode.sim.faults.ZoneDrill;
+import dev.kvorum.kvnode.sim.returns.ReturnedRun;
 import dev.kvorum.kvnode.sim.tests.AgedRun;
 import dev.kvorum.kvnode.sim.users.TwoUsers;
 import dev.kvorum.kvnode.sim.world.SimNetwork;
@@ -213,14 +214,18 @@ public final class Simulation {
     return DrawnStepSizes.during(
         scenario.streams(),
         () ->
-            scenario.isAged()
-                ? runAged(SimContext.of(scenario, text))
+            scenario.skipsTime()
+                ? runWithSkips(SimContext.of(scenario, text))
                 : new Simulation(scenario, text).run());
   }
 
-  private static Result runAged(SimContext context) {
+  private static Result runWithSkips(SimContext context) {
     try {
-      AgedRun.run(context);
+      if (context.scenario().streams().kind() == Scenario.Kind.AGED) {
+        AgedRun.run(context);
+      } else {
+        ReturnedRun.run(context);
+      }
       return resultOf(context);
     } catch (SimFailure | RuntimeException e) {
       throw SimFailure.at(context.now(), e);

@@ -98,6 +98,7 @@ public final class GroupHistory {
   private final Set<Long> withoutOutcome = new HashSet<>();
   private final TreeMap<Long, Long> leaderOfTerm = new TreeMap<>();
   private final Map<Long, Granted> leases = new HashMap<>();
+  private final Map<Long, Long> excusedTerms = new HashMap<>();
   private boolean mayFork;
 
   GroupHistory(long shard, RunTotals runTotals, KeyHistory keys) {
@@ -166,12 +167,20 @@ public final class GroupHistory {
 
   /** A replica has granted a read under its lease, and grants others while it trusts that lease. */
   public void leased(long replica, long term, BooleanSupplier trusted) {
-    leases.put(replica, new Granted(term, trusted));
+    if (term > excusedTerms.getOrDefault(replica, 0L)) {
+      leases.put(replica, new Granted(term, trusted));
+    }
   }
 
   /** A replica whose clock stands still trusts its lease, but can't serve a read meanwhile. */
   public void forgetLease(long replica) {
     leases.remove(replica);
+  }
+
+  /** A replica whose clocks have all stood still can't know that its lease of this term is over. */
+  public void excuseLease(long replica, long term) {
+    forgetLease(replica);
+    excusedTerms.put(replica, term);
   }
 
   void follows(long replica, RaftStatus status) {

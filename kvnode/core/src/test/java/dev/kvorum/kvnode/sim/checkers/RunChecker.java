@@ -89,8 +89,9 @@ public final class RunChecker {
         "at least one leader was elected, otherwise the run proves nothing");
     SimFailure.check(hasCommittedEnough(runTotals), "enough was committed to prove something");
     SimFailure.check(
-        runTotals.faults() * SECONDS_PER_FAULT_MAX * EventQueue.SECOND
-            >= context.scenario().nanos(),
+        context.scenario().skipsTime() // these seeds plan long faults by themselves
+            || runTotals.faults() * SECONDS_PER_FAULT_MAX * EventQueue.SECOND
+                >= context.scenario().nanos(),
         "enough faults happened to prove something",
         runTotals.faults());
   }

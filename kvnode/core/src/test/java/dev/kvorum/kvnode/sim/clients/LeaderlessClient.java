@@ -68,7 +68,7 @@ public final class LeaderlessClient {
   }
 
   private void next() {
-    if (all.isStopped()) {
+    if (all.isStopped(number)) {
       return;
     }
     List<SimNode> running = SimNode.thoseUp(all.nodes());

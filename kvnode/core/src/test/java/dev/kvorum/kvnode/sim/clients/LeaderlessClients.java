@@ -47,7 +47,8 @@ public final class LeaderlessClients {
   private final SingleReplicaHistory singleReplicaHistory;
   private final LeaderlessKeys keys;
   private final Map<Long, Long> highestVersionByNode = new HashMap<>();
-  private boolean stopped;
+  private int lastClient;
+  private int lastStoppedClient;
 
   public LeaderlessClients(SimContext context, List<SimNode> nodes, SplittableRandom random) {
     this.context = context;
@@ -62,19 +63,28 @@ public final class LeaderlessClients {
     createLater();
     int clients = context.scenario().isMostlyLeaderless() ? CLIENTS_ALONE : CLIENTS;
     for (int i = 1; i <= clients; i++) {
-      new LeaderlessClient(this, i, random.split()).goOn();
+      addClient();
     }
     if (context.scenario().has(Feature.LEADERLESS_BACKUPS)) {
       new LeaderlessBackupClient(this, random.split()).goOn();
     }
   }
 
+  /** Begins one more client, also after {@link #stop}. */
+  public void addClient() {
+    new LeaderlessClient(this, ++lastClient, random.split()).goOn();
+  }
+
   public void stop() {
-    stopped = true;
+    lastStoppedClient = lastClient;
+  }
+
+  boolean isStopped(int client) {
+    return client <= lastStoppedClient;
   }
 
   boolean isStopped() {
-    return stopped;
+    return isStopped(lastClient);
   }
 
   SimContext context() {
@@ -109,7 +119,8 @@ public final class LeaderlessClients {
     return outcome;
   }
 
-  private void createLater() {
+  /** Asks for the keyspace until it exists. */
+  public void createLater() {
     context
         .events()
         .after(

@@ -71,7 +71,11 @@ final class LeaderlessKeys {
   }
 
   private long someTime() {
-    long newest = Math.min(context.now(), context.scenario().nanos()) / USED_NANOS;
+    long nanos =
+        context.scenario().skipsTime()
+            ? context.events().simulatedNanos()
+            : Math.min(context.now(), context.scenario().nanos());
+    long newest = nanos / USED_NANOS;
     return random.nextInt(OLDER_ONE_IN) == 0 ? random.nextLong(newest + 1) : newest;
   }
 

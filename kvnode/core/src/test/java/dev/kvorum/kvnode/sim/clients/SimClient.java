@@ -89,6 +89,19 @@ public final class SimClient {
     stopped = true;
   }
 
+  /** Sends only one write, with an idempotency key. Its repeats go to any node. */
+  public void writeOnceAt(SimNode node) {
+    stop();
+    Input put = Input.put("c" + number, dev.kvorum.chaos.history.Condition.NONE);
+    new ClientWrite(this, someKey(), put, Condition.ALWAYS, Optional.of("i" + number)).begin(node);
+  }
+
+  /** Sends only one read, mostly one that relies on the node's clock. */
+  public void readOnceAt(SimNode node) {
+    stop();
+    new ClientRead(this, someKey(), consistency(random.nextInt(65, 100)), node).begin();
+  }
+
   private void ask() {
     if (stopped) {
       return;

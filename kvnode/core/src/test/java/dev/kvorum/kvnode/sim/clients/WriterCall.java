@@ -7,6 +7,7 @@ import dev.kvorum.client.call.AttemptEnd;
 import dev.kvorum.client.call.Repetition;
 import dev.kvorum.client.call.RetryRules;
 import dev.kvorum.client.call.RetryRules.Step;
+import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
@@ -131,7 +132,7 @@ final class WriterCall {
       SimNode node,
       long untilNanos,
       BiConsumer<Command, Outcome.OfWrite> ended) {
-    Executor threads = node.requestThreads();
+    Executor threads = task -> node.requestThreads().execute(Requester.inherit(task));
     Map<Long, List<Command.Write>> groups = new TreeMap<>();
     lines.forEach(
         (line, hasWriter) -> {

@@ -40,9 +40,10 @@ public final class WriterClient {
   private final SimContext context;
   private final List<SimNode> nodes;
   private final SplittableRandom random;
-  private final WriterId writer;
+  private WriterId writer;
   private long sequence;
   private boolean stopped;
+  private boolean isCalling;
 
   public WriterClient(
       int number, SimContext context, List<SimNode> nodes, SplittableRandom random) {
@@ -52,7 +53,17 @@ public final class WriterClient {
     writer = new WriterId(random.nextLong(), number);
   }
 
+  /** Goes on after {@link #stop}, and leaves its former writer idle, as a pool of writers does. */
+  public void beginAsNewWriter() {
+    writer = new WriterId(random.nextLong(), writer.low());
+    stopped = false;
+    if (!isCalling) {
+      begin();
+    }
+  }
+
   public void begin() {
+    isCalling = true;
     context.events().after(random.nextLong(30 * EventQueue.MILLI), this::call);
   }
 
@@ -62,6 +73,7 @@ public final class WriterClient {
 
   private void call() {
     if (stopped) {
+      isCalling = false;
       return;
     }
     var request = new WriterRequest(writer, ++sequence);

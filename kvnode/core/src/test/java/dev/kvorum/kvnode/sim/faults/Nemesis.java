@@ -55,6 +55,7 @@ public final class Nemesis {
   private long nextSickDisk;
   private long nextBrokenLink;
   private boolean stopped;
+  private boolean isResting;
 
   public Nemesis(
       SimContext context,
@@ -98,7 +99,17 @@ public final class Nemesis {
     return losses.hasId(node);
   }
 
-  void start(SimNode node) {
+  /** The node is not started again after it has died, until {@link #letStart}. */
+  public void keepOff(SimNode node) {
+    away.add(node);
+  }
+
+  public void letStart(SimNode node) {
+    away.remove(node);
+    start(node);
+  }
+
+  public void start(SimNode node) {
     if (away.contains(node)) {
       return;
     }
@@ -135,9 +146,24 @@ public final class Nemesis {
   /** Injects no more faults, and repairs all that are left. */
   public void stop() {
     stopped = true;
+    repairAll();
+    nodes.forEach(node -> node.clock().set()); // a permit would last for up to an hour
+  }
+
+  /** Repairs all faults, and injects none until {@link #resume}. */
+  public void rest() {
+    isResting = true;
+    repairAll();
+    nodes.forEach(node -> node.disk().faults().cancel());
+  }
+
+  public void resume() {
+    isResting = false;
+  }
+
+  private void repairAll() {
     List.copyOf(remedies).forEach(Runnable::run);
     network.conditions(SimNetwork.Conditions.CALM);
-    nodes.forEach(node -> node.clock().set()); // a permit would last for up to an hour
   }
 
   /** Whether no node was lost for good. */
@@ -160,7 +186,7 @@ public final class Nemesis {
       return;
     }
     Fault kind = kinds.get(random.nextInt(kinds.size()));
-    boolean done = injectAtRandomNode(kind);
+    boolean done = !isResting && injectAtRandomNode(kind);
     long pause = done ? 2 * context.scenario().faultEveryNanos() : 50 * MILLI;
     context.events().after(random.nextLong(pause), this::injectRandomFault);
   }
@@ -382,7 +408,7 @@ public final class Nemesis {
   }
 
   private void fallSilent(SimNode victim) {
-    if (stopped) {
+    if (stopped || isResting) {
       return;
     }
     List<SimNode> others = nodes.stream().filter(other -> other != victim).toList();

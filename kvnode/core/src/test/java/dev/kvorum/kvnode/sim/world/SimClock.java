@@ -62,7 +62,7 @@ public final class SimClock implements Clock {
     bootedAt = trueNanos.getAsLong();
     origin = random.nextLong(Long.MAX_VALUE / 4) - Long.MAX_VALUE / 8;
     // Over a month, such a drift would hide a day of a key's life.
-    rate = context.scenario().isAged() ? 1 : 1 + random.nextDouble(-DRIFT_MAX, DRIFT_MAX);
+    rate = context.scenario().skipsTime() ? 1 : 1 + random.nextDouble(-DRIFT_MAX, DRIFT_MAX);
   }
 
   @Override

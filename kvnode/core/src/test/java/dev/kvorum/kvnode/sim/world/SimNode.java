@@ -386,7 +386,7 @@ public final class SimNode {
   /** The machine sleeps: its monotonic clock stands still, and its date goes on. */
   public void sleep(long nanos) {
     clock.sleepUntil(context.now() + nanos);
-    forgetLeases();
+    replicas().forEach(each -> context.history().group(each.shard()).forgetLease(each.id()));
     stopProcess(nanos);
   }
 
@@ -396,12 +396,10 @@ public final class SimNode {
    */
   public void pauseMachine(long nanos) {
     clock.stopWithDateUntil(context.now() + nanos);
-    forgetLeases();
+    for (RaftReplica each : replicas()) {
+      context.history().group(each.shard()).excuseLease(each.id(), each.status().term());
+    }
     stopProcess(nanos);
-  }
-
-  private void forgetLeases() {
-    replicas().forEach(each -> context.history().group(each.shard()).forgetLease(each.id()));
   }
 
   private void stopProcess(long nanos) {

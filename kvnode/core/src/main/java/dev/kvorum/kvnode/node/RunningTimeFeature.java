@@ -77,14 +77,15 @@ final class RunningTimeFeature implements NodeFeature {
         new PeerTimes(secondsAtStart + TimeUnit.NANOSECONDS.toSeconds(now - startNanos), 0);
     Map<Long, PeerTimes> next = new HashMap<>(membership.peerTimes());
     ClusterState state = node.map().state().orElseThrow();
-    // After a restart, the map may be older than these times. So only removed nodes are dropped.
-    next.keySet().removeIf(state.removedNodes()::contains);
     for (NodeInfo other : state.nodes()) {
       if (other.id() != node.self().node()) {
         PeerTimes known = times.with(other.id());
         next.put(other.id(), isAdmittedBy(other.id()) ? known.max(running) : known);
       }
     }
+    // After a restart, the map may be older than these times. So only removed nodes are dropped.
+    // A given-up node is removed while the map still lists it, and its times are zero by now.
+    next.keySet().removeIf(state.removedNodes()::contains);
     return next;
   }
 

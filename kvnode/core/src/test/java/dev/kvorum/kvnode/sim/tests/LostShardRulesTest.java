@@ -2,10 +2,12 @@ package dev.kvorum.kvnode.sim.tests;
 
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.log.DiskFile;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Keyspace;
@@ -20,6 +22,8 @@ import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.world.SimNode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -64,6 +68,27 @@ class LostShardRulesTest {
     cluster.rejoin(home);
     cluster.until("it knows that it was removed", home::wasRemoved);
     assertEquals(List.of(), answer, "the write has waited until the node ended");
+  }
+
+  /**
+   * A power cut may undo the last change of the second copy of {@code node.json}. If that copy had
+   * a higher running time for the given-up node than the first, the sound disk would look old.
+   */
+  @Test
+  void rule3_aSoundDiskDoesNotLookOldAfterAPeerWasGivenUp() throws IOException {
+    SimNode sound = cluster.node(0);
+    byte[] earlierCopy = sound.disk().bytes("node.copy.json");
+    cluster.kill(home);
+    fence();
+    cluster.pass(70_000);
+    cluster.kill(sound);
+    try (DiskFile copy = sound.disk().create("node.copy.json")) {
+      copy.write(new ByteBuffer[] {ByteBuffer.wrap(earlierCopy)}, 0);
+    }
+
+    cluster.boot(sound);
+
+    assertFalse(sound.disk().exists("wal/damaged"));
   }
 
   /** Two of three replicas are a majority, and the three other nodes are that of meta. */

@@ -58,9 +58,16 @@ public final class MessageDispatcher implements PeerEvents {
   public void received(long node, List<Message> messages) {
     nodeLiveness.heard(node);
     for (Message message : messages) {
+      if (asksForVote(message) && local.returningPeers().refusesToElect(node)) {
+        continue;
+      }
       // Nothing answers for a replica that is not here (safety rule 2).
       local.replica(message.route().to()).ifPresent(replica -> replica.deliver(message));
     }
+  }
+
+  private static boolean asksForVote(Message message) {
+    return message instanceof Message.PreVote || message instanceof Message.Vote;
   }
 
   @Override

@@ -41,6 +41,14 @@ public final class ReturningPeers {
     return now - (wasSilent(contact) ? heard(node) : contact).refusedUntilNanos() < 0;
   }
 
+  /**
+   * As a leader, such a node would propose its old writes by itself. If this node was away too, it
+   * leaves that to the others, so that nodes which slept together elect a leader at once.
+   */
+  boolean refusesToElect(long node) {
+    return refusesWritesOf(node) && !clock.away().dropsWritesOf(clock.nanos());
+  }
+
   /** A node that has restarted doesn't know for how long this one has been silent. */
   boolean awaitsAnswerOf(long node) {
     Long since = restartedNanos.isEmpty() ? null : restartedNanos.get(node);

@@ -16,6 +16,7 @@ import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.time.Duration;
@@ -94,6 +95,30 @@ class AbsenceRulesTest {
         () -> {
           cluster.others(absent).forEach(cluster::kill);
           cluster.others(absent).forEach(cluster::boot);
+        });
+  }
+
+  /** The answers to its pings, which would show its absence, are late. */
+  @Test
+  void ruleA31_noWriteTakesEffectTwiceIfTheReturningNodeIsAskedToLead() {
+    SimNode absent = cluster.others(cluster.leader()).getFirst();
+    repeatWritesDuringAbsence(
+        Way.MACHINE_PAUSE,
+        absent,
+        () -> {
+          while (absent.paused()) {
+            for (SimNode other : cluster.others(absent)) {
+              cluster.network().holdRequestsTo(other, cluster.now() + 1_500 * MILLI);
+            }
+            cluster.pass(50);
+          }
+          cluster.pass(300);
+          for (RaftReplica own : absent.replicas()) {
+            cluster.others(absent).stream()
+                .flatMap(other -> other.replica(own.shard()).stream())
+                .filter(RaftReplica::leads)
+                .forEach(leader -> leader.transferLeadership(OptionalLong.of(own.id())));
+          }
         });
   }
 

@@ -71,6 +71,10 @@ final class Absence implements Return {
    */
   @Override
   public void whileAway() {
+    if (way == Way.MACHINE_PAUSE && mayHoldRequests()) {
+      KnownLimit.FIRST_REQUESTS_DELAYED.excuse(cluster.context);
+      return;
+    }
     long millis = RecordSizes.KEPT.plusSeconds(30).toMillis();
     if (absent.size() < cluster.nodes.size()
         && absent.stream().anyMatch(SimNode::isAway)
@@ -79,6 +83,11 @@ final class Absence implements Return {
       cluster.pass(millis);
       cluster.note("absences in which writers were forgotten", absent);
     }
+  }
+
+  private boolean mayHoldRequests() {
+    return cluster.context.scenario().faults().stream()
+        .anyMatch(fault -> fault == Fault.HELD_BACK || fault == Fault.RETURNING_LEADER);
   }
 
   static void stop(SimNode node, Way way, long nanos) {

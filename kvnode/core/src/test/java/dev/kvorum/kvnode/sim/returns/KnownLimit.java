@@ -33,6 +33,10 @@ enum KnownLimit {
   STEP_DURING_OUTAGE(
       "operate/clocks.md",
       "They can't see the part of a step that an outage at the same time makes up for"),
+  /** The shards don't run until they forget, if a paused machine's requests may be held back. */
+  FIRST_REQUESTS_DELAYED(
+      "develop/retries.md",
+      "if the network delays its first requests to other nodes by over two seconds"),
   /** A step back is longer than all outages before its correction. */
   OUTAGES_ADD_UP(
       "operate/clocks.md", "They also take outages that add up to the step for its return"),

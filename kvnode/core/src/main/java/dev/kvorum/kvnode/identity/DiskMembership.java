@@ -29,8 +29,8 @@ public final class DiskMembership {
 
   private static final String OLD_COPY =
       "its disk is an old copy, so it lacks what it has acknowledged and voted since. It must not"
-          + " vote; it waits to be re-added as a new node. If the cluster has no quorum without it,"
-          + " keep all disks and salvage them: docs/operate/disk-copies.md";
+          + " vote; it waits to be re-added as a new node, with an empty data directory. If the"
+          + " cluster has no quorum without it, keep all disks and salvage them: docs/operate/disk-copies.md";
 
   private final Disk disk;
   private final NodeIdentityStore home;

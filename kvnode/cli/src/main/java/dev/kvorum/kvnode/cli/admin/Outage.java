@@ -94,7 +94,7 @@ public final class Outage implements Callable<Integer> {
         .max(Long::compare)
         .map(TimeText::rounded)
         .map(
-            "The date had gone back by %s before. If it has only returned, dismiss the outage.\n"
+            "The date had gone back by %s before the undecided outage. If it has only returned, dismiss the outage.\n"
                 ::formatted)
         .orElse("");
   }

@@ -152,7 +152,7 @@ public enum Limit {
   NODE_WAS_AWAY(
       37,
       "The node was paused or asleep for over a minute, and this write may have waited for it since then.",
-      "Send the write again on a new connection, in two seconds or to another node."),
+      "Send the write again on a new connection, a little later or to another node."),
   UNKNOWN(
       0,
       "Another node has too much to do. Nodes tell each other which limit is reached only after the upgrade is finished.",

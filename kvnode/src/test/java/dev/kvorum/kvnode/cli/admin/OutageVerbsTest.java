@@ -90,7 +90,7 @@ class OutageVerbsTest {
         text.contains(
             "counted: 5 min, from 1970-01-01T00:10:00Z to 1970-01-01T00:15:00Z, in default."),
         text);
-    assertTrue(text.contains("The date had gone back by 2 h before."), text);
+    assertTrue(text.contains("The date had gone back by 2 h before the undecided"), text);
     assertEquals(
         """
         {"outages":[{"fromMillis":0,"toMillis":7190000,"counting":false,"keyspaces":["default"],\

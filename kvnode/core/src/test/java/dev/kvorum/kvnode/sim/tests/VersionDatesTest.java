@@ -64,7 +64,7 @@ class VersionDatesTest {
   void theDateOfAMinorityGetsIntoNoVersion(long error) {
     begin(FeatureLevel.NEWEST);
     wrong.clock().jump(error);
-    cluster.pass(1_000);
+    cluster.pass(error > 0 ? 2_500 : 1_000); // a step forward stops writes for two seconds
     assertAhead(0, writeToOne(wrong, "after the jump"));
     restart(wrong);
     assertAhead(0, writeToOne(wrong, "at the start"));
@@ -125,7 +125,7 @@ class VersionDatesTest {
   void aDateThatIsCorrectedInAPartitionCountsAtOnce() {
     begin(FeatureLevel.NEWEST);
     writeCutOff(-DAY);
-    cluster.pass(1_000);
+    cluster.pass(2_500); // a step forward stops writes for two seconds
     assertAhead(0, writeToOne(wrong, "v"));
   }
 

@@ -135,7 +135,7 @@ final class GivenUpPair implements Return {
     for (int i = 0; i < WRITES; i++) {
       SimNode node = pair.get(i % 2);
       String key = "late" + i;
-      context.events().after(i * 100 * MILLI, () -> write(node, key));
+      context.events().after(i * 100L * MILLI, () -> write(node, key));
     }
   }
 

@@ -44,6 +44,7 @@
  *             threads wait for a processor.
  *         <li>{@code WatchMemory}: {@code watch-memory}.
  *         <li>{@code ScanMemory}: {@code scan-memory}.
+ *         <li>{@code SuspendableStore} and {@code WriteRequest}: {@code node-was-away}.
  *         <li>{@code TransactionCoordinator}: {@code transaction-memory}.
  *         <li>{@code SnapshotScans}: {@code open-snapshots}, {@code snapshot-pauses}, {@code
  *             snapshot-read}.

@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.node.NodeResources;
 import dev.kvorum.kvnode.node.NodeThreads;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,8 +27,7 @@ import java.util.stream.IntStream;
 /** Real nodes with small logs in this JVM, for tests with hundreds of starts. */
 final class EmbeddedCluster implements AutoCloseable {
 
-  private static final WalOptions WAL =
-      new WalOptions(256 << 10, 64 << 10, 64 << 10, 1, SyncPolicy.ALWAYS, 64 << 10);
+  private static final long RESERVE_BYTES = 64 << 10;
 
   private final Path folder;
   private final NodeServer[] nodes;
@@ -62,17 +62,22 @@ final class EmbeddedCluster implements AutoCloseable {
   }
 
   void start(int node) throws IOException {
-    start(node, "form");
+    start(node, "form", RESERVE_BYTES);
+  }
+
+  /** The node needs more free space than the disk has, and so takes its disk for full. */
+  void startWithoutRoom(int node) throws IOException {
+    start(node, "form", Files.getFileStore(folder).getUsableSpace());
   }
 
   /** The node loses its disk, and joins as a new one. */
   void replace(int node) throws IOException {
     stop(node);
     Directories.delete(data(node));
-    start(node, "join");
+    start(node, "join", RESERVE_BYTES);
   }
 
-  private void start(int node, String peersSetting) throws IOException {
+  private void start(int node, String peersSetting, long reserveBytes) throws IOException {
     String all =
         IntStream.range(0, nodes.length)
             .mapToObj(each -> "127.0.0.1:" + port(each, 2))
@@ -99,10 +104,11 @@ final class EmbeddedCluster implements AutoCloseable {
     flags.putAll(settings);
     flags.keySet().removeIf(name -> name.startsWith("form-") && !flags.containsKey("form"));
     var threads = new NodeThreads((_, failure) -> crashes.add(failure));
+    var wal = new WalOptions(256 << 10, 64 << 10, 64 << 10, 1, SyncPolicy.ALWAYS, reserveBytes);
     nodes[node] =
         NodeServer.open(
             ConfigReader.read(flags, Map.of()),
-            new NodeResources(threads, new HeapBudget(128 << 20), _ -> WAL));
+            new NodeResources(threads, new HeapBudget(128 << 20), _ -> wal));
   }
 
   void stop(int node) throws IOException {

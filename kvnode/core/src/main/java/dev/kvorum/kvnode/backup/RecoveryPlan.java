@@ -69,11 +69,14 @@ public record RecoveryPlan(List<Part> parts, List<Candidate> refused, boolean is
     List<Part> parts = new ArrayList<>();
     for (ShardLoss.Lost lost : loss.shards()) {
       ShardDescriptor shard = lost.shard();
-      Optional<Recoveries.Source> chosen = state.recoveries().sourceOf(shard);
-      if (lost.isStalled() || chosen.isEmpty() && lost.phase() != ShardPhase.REPLACING) {
+      Optional<Candidate> source =
+          state.recoveries().sourceOf(shard).flatMap(from -> candidateOf(from, candidates));
+      // A survivor may be damaged after it was chosen. Until a fill begins, it is chosen anew then.
+      boolean keepsChoice =
+          lost.phase() == ShardPhase.REPLACING || source.filter(Candidate::isUsable).isPresent();
+      if (lost.isStalled() || !keepsChoice) {
         parts.addAll(partsOf(lost, pieces, gaps));
       } else {
-        Optional<Candidate> source = chosen.flatMap(from -> candidateOf(from, candidates));
         parts.add(
             new Part(lost, shard.range(), source, fills.getOrDefault(shard.id(), FillReport.NONE)));
       }

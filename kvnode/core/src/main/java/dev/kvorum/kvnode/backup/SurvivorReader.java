@@ -62,14 +62,18 @@ public final class SurvivorReader {
     }
   }
 
-  private static SurvivorReport report(RaftReplica replica, Stage stage, LogEnd end) {
+  private SurvivorReport report(RaftReplica replica, Stage stage, LogEnd end) {
     KeyValueMachine machine = replica.machine().keyValues().orElseThrow();
     Optional<ShardState> state = machine.shardState();
     // In its first epoch, a shard without a write may be a successor that awaits its first page.
     boolean hasAllKeys =
         state
             .filter(shard -> !shard.settings().loading())
-            .filter(shard -> shard.epoch() > ShardDescriptor.FIRST_EPOCH || machine.wasWritten())
+            .filter(
+                shard ->
+                    shard.epoch() > ShardDescriptor.FIRST_EPOCH
+                        || machine.wasWritten()
+                        || wasFormedWithTheCluster(replica.shard()))
             .isPresent();
     boolean isBlank = end.position().index() == 0;
     Condition condition =
@@ -85,6 +89,14 @@ public final class SurvivorReader {
         state.flatMap(ShardState::frozen).isPresent(),
         machine.version(),
         replica.isEngineFree() ? replica.pairBytes() : 0);
+  }
+
+  /** Such a shard is no successor: the versions of a successor begin above those of its shard. */
+  private boolean wasFormedWithTheCluster(long shard) {
+    return host.map()
+        .shard(shard)
+        .filter(found -> found.settings().versionsAbove() == 0)
+        .isPresent();
   }
 
   CutReply page(RecoveryRequest.ReadPage request, int bytesMax) {

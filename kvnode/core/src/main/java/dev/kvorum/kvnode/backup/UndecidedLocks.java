@@ -9,23 +9,23 @@ import dev.kvorum.kvnode.meta.ShardTiles;
 import dev.kvorum.kvnode.shard.machine.LockPage;
 import dev.kvorum.kvnode.shard.machine.PartitionLocks;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import dev.kvorum.kvnode.shard.replica.WriteHold;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
  * Finds the prepared writes whose outcome nobody knows after the loss of shards (safety rule D6).
  * These are the locks of serving shards whose home is fenced, and all locks of the chosen
- * survivors, unless their home has the decision, or its survivor has the commit.
+ * survivors, unless a decision that their home or its survivor has settles them.
  */
 record UndecidedLocks(
     NodeContext node, CutRequestSender calls, ClusterState state, Keyspace keyspace) {
@@ -51,24 +51,36 @@ record UndecidedLocks(
                 CutReply.Page.class)
             .map(page -> LockPage.decode(page.encoded()))
             .orElseGet(() -> LockPage.lastOf(shard.range(), List.of()));
-    Set<AttemptId> decided = new HashSet<>();
+    Map<AttemptId, Tickets> decided = new HashMap<>();
     all.locks().stream()
         .map(PartitionLocks::attempt)
         .distinct()
         .collect(
             Collectors.groupingBy(
                 attempt -> tiles.at(attempt.homeHash()), LinkedHashMap::new, Collectors.toList()))
-        .forEach((home, attempts) -> decided.addAll(decidedAt(home, attempts)));
+        .forEach((home, attempts) -> decided.putAll(decidedAt(home, attempts)));
     return new LockPage(
-        all.locks().stream().filter(each -> !decided.contains(each.attempt())).toList(),
-        all.next());
+        all.locks().stream().filter(lock -> !isSettled(lock, shard, decided)).toList(), all.next());
+  }
+
+  /**
+   * A commit applies only the locks with its tickets. A deposed leader may have given its lock
+   * another ticket than the lost replicas did, so the survivor's successor would drop that write.
+   */
+  private static boolean isSettled(
+      PartitionLocks lock, ShardDescriptor holder, Map<AttemptId, Tickets> decided) {
+    Tickets tickets = decided.get(lock.attempt());
+    return tickets != null
+        && (!holder.phase().isFenced()
+            || tickets.size() == 0
+            || tickets.commits(lock.hash(), lock.ticket()));
   }
 
   /**
    * The abort of a survivor proves nothing: a deposed leader may have logged it, while the lost
    * replicas have committed the attempt.
    */
-  private List<AttemptId> decidedAt(ShardDescriptor home, List<AttemptId> attempts) {
+  private Map<AttemptId, Tickets> decidedAt(ShardDescriptor home, List<AttemptId> attempts) {
     return ask(
             home,
             new CutRequest.ForRecovery(new RecoveryRequest.AskLeader(home.id(), attempts)),
@@ -77,8 +89,7 @@ record UndecidedLocks(
         .stream()
         .flatMap(decisions -> decisions.tickets().entrySet().stream())
         .filter(each -> !home.phase().isFenced() || each.getValue().size() > 0)
-        .map(Map.Entry::getKey)
-        .toList();
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
   /** Empty for a fenced shard that goes on without a survivor. */

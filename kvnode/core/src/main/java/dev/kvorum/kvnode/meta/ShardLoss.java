@@ -69,10 +69,26 @@ public record ShardLoss(Keyspace keyspace, List<Lost> shards, List<NodeInfo> sil
     /** Those that may fill the successor of a fenced shard, or that do. */
     private Stream<Placement> survivors(Keyspace keyspace, ShardDescriptor shard) {
       return shard.phase() == ShardPhase.LOST
-          ? state.recoveries().survivorsOf(keyspace).stream()
-              .filter(each -> each.range().intersect(shard.range()).isPresent())
-              .map(Survivor::place)
+          ? overlappingSurvivors(keyspace, shard)
           : source(shard).stream();
+    }
+
+    private Stream<Placement> overlappingSurvivors(Keyspace keyspace, ShardDescriptor shard) {
+      return state.recoveries().survivorsOf(keyspace).stream()
+          .filter(each -> each.range().intersect(shard.range()).isPresent())
+          .map(Survivor::place);
+    }
+
+    /** The replicas that go with a shard; none once an empty successor has been asked for. */
+    private List<Placement> copiesOf(Keyspace keyspace, ShardDescriptor shard) {
+      if (!shard.phase().isFenced()) {
+        return Survivor.leftBy(state, keyspace, List.of(shard.id()), List.of()).stream()
+            .map(Survivor::place)
+            .toList();
+      }
+      return shard.phase() == ShardPhase.LOST || source(shard).isPresent()
+          ? overlappingSurvivors(keyspace, shard).toList()
+          : List.of();
     }
 
     private Optional<Placement> source(ShardDescriptor shard) {
@@ -130,10 +146,10 @@ public record ShardLoss(Keyspace keyspace, List<Lost> shards, List<NodeInfo> sil
       return voters.stream().filter(counts).count() > voters.size() / 2;
     }
 
-    /** A chosen survivor counts as a copy, so that no command gives it up unnoticed. */
+    /** Survivors count as copies, so that no command gives them up unnoticed. */
     private Lost describe(Keyspace keyspace, ShardDescriptor shard) {
       Optional<Placement> source = source(shard);
-      List<Placement> places = source.map(List::of).orElse(shard.replicas());
+      List<Placement> places = copiesOf(keyspace, shard);
       ShardPhase phase =
           source.filter(this::isDeadOrDamaged).isPresent() ? ShardPhase.LOST : shard.phase();
       boolean givesUpNode =
@@ -151,6 +167,7 @@ public record ShardLoss(Keyspace keyspace, List<Lost> shards, List<NodeInfo> sil
       return places.stream()
           .filter(isMeant)
           .flatMap(place -> state.node(place.node()).stream())
+          .distinct()
           .toList();
     }
 

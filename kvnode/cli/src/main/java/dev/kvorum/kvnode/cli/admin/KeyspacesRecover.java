@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.cli.admin;
 
-import dev.kvorum.client.admin.LossInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -64,7 +63,7 @@ final class KeyspacesRecover implements Callable<Integer> {
     AdminClient client = target.newestClient(commandEnvironment);
     var lost = new LostShards(client, name, options, commandEnvironment);
     boolean hasLosses = !lost.info().shards().isEmpty();
-    Optional<String> obstacle = obstacle(hasConsent, lost.info()).filter(_ -> hasLosses);
+    Optional<String> obstacle = obstacle(hasConsent, lost).filter(_ -> hasLosses);
     if (obstacle.isPresent()) {
       LossText text = lost.text();
       commandEnvironment.err().print(text.lossesWithSurvivors());
@@ -99,14 +98,14 @@ final class KeyspacesRecover implements Callable<Integer> {
     }
   }
 
-  private Optional<String> obstacle(boolean hasConsent, LossInfo loss) {
+  private Optional<String> obstacle(boolean hasConsent, LostShards lost) {
     if (!hasConsent) {
       return Optional.of("only --from-survivors or --lost gives shards up");
     }
-    if (loss.closed()) {
+    if (lost.info().closed()) {
       return Optional.of("the keyspace is closed");
     }
-    return new LossText(loss).hasCopies() && !onlyFences && !usesSurvivors
+    return !onlyFences && !usesSurvivors && lost.text().hasCopies()
         ? Optional.of("only a shard without any replica goes on empty")
         : Optional.empty();
   }

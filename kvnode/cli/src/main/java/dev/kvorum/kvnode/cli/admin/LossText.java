@@ -18,6 +18,12 @@ import java.util.stream.Stream;
  */
 record LossText(LossInfo loss, Optional<SurvivorInfo> survivors) {
 
+  private static final String UNUSED_COPIES =
+      """
+      The nodes try damaged files again by themselves, and a replica that lacks room goes on when you free some.
+      If a replica stays unused, first copy its node's data directory or salvage that disk, as the page below says.
+      """;
+
   LossText(LossInfo loss) {
     this(loss, Optional.empty());
   }
@@ -29,9 +35,28 @@ record LossText(LossInfo loss, Optional<SurvivorInfo> survivors) {
   /** For a command that gives the shards up. */
   String losses() {
     return report(
-        loss.shards().stream()
-            .map(shard -> line(shard.id(), shard.hashFrom(), shard.hashTo(), remains(shard)))
+        Stream.concat(
+                loss.shards().stream()
+                    .map(
+                        shard ->
+                            line(shard.id(), shard.hashFrom(), shard.hashTo(), remains(shard))),
+                plan().stream().flatMap(SurvivorText::refusedLines))
             .toList());
+  }
+
+  /**
+   * Names the nodes that lose their copies by a recovery from survivors; empty if there is none.
+   */
+  String deletions() {
+    List<String> nodes =
+        loss.shards().stream()
+            .flatMap(shard -> Stream.concat(copiesOf(shard).stream(), shard.damaged().stream()))
+            .distinct()
+            .toList();
+    return nodes.isEmpty()
+        ? ""
+        : "When the new shards serve, the old replicas are deleted on %s, also those that are not used.\n"
+            .formatted(String.join(", ", nodes));
   }
 
   /** Says which survivors would be taken, if there are any. */
@@ -78,23 +103,28 @@ record LossText(LossInfo loss, Optional<SurvivorInfo> survivors) {
   }
 
   private String remains(LossInfo.Shard shard) {
-    List<String> copies =
-        Stream.concat(
-                shard.copies().stream(), plan().stream().flatMap(plan -> plan.nodesOf(shard.id())))
-            .distinct()
-            .toList();
-    if (!copies.isEmpty()) {
-      return "%s still has a copy, which --lost deletes".formatted(String.join(", ", copies));
+    List<String> parts = new ArrayList<>();
+    if (!copiesOf(shard).isEmpty()) {
+      parts.add("%s still has a copy".formatted(String.join(", ", copiesOf(shard))));
     }
     if (!shard.damaged().isEmpty()) {
-      return "%s has damaged files, which --lost deletes"
-          .formatted(String.join(", ", shard.damaged()));
+      parts.add("%s has damaged files".formatted(String.join(", ", shard.damaged())));
     }
-    return "no running node has a replica";
+    return parts.isEmpty()
+        ? "no running node has a replica"
+        : String.join(", and ", parts) + ", which --lost deletes";
+  }
+
+  /** Nodes of 0.6.0 name the survivors of a fenced shard only in the plan. */
+  private List<String> copiesOf(LossInfo.Shard shard) {
+    return Stream.concat(
+            shard.copies().stream(), plan().stream().flatMap(plan -> plan.nodesOf(shard.id())))
+        .distinct()
+        .toList();
   }
 
   boolean hasCopies() {
-    return loss.shards().stream().anyMatch(shard -> !shard.copies().isEmpty());
+    return loss.shards().stream().anyMatch(shard -> !copiesOf(shard).isEmpty());
   }
 
   /** Each begins with a blank. */
@@ -135,8 +165,13 @@ record LossText(LossInfo loss, Optional<SurvivorInfo> survivors) {
   private String wayToGoOn(String name) {
     String recover = "kv keyspaces recover " + name;
     if (plan().filter(SurvivorText::hasSources).isPresent()) {
-      return "To go on from the surviving replicas, while all other shards serve: %s --from-survivors%s%s"
-          .formatted(recover, plan().orElseThrow().hasGaps() ? " --lost" : "", giveUpOptions());
+      SurvivorText plan = plan().orElseThrow();
+      return "%sTo go on from the surviving replicas, while all other shards serve: %s --from-survivors%s%s"
+          .formatted(
+              plan.hasGaps() && plan.refusedLines().findAny().isPresent() ? UNUSED_COPIES : "",
+              recover,
+              plan.hasGaps() ? " --lost" : "",
+              giveUpOptions());
     }
     if (!hasCopies() && loss.shards().stream().allMatch(shard -> shard.damaged().isEmpty())) {
       return "To go on with empty shards: " + recover + " --lost" + giveUpOptions();
@@ -157,6 +192,10 @@ record LossText(LossInfo loss, Optional<SurvivorInfo> survivors) {
             kv import --keyspace %1$s saved.ndjson\
           """
           .formatted(name, recover, giveUpOptions());
+    }
+    if (plan().isPresent()) {
+      return "%sTo go on with empty shards: %s --from-survivors --lost%s"
+          .formatted(UNUSED_COPIES, recover, giveUpOptions());
     }
     return "To keep the keys of a copy, first salvage its disk, as the page below says.";
   }

@@ -53,7 +53,7 @@ record SurvivorRecovery(
           "no usable replica is left for some hashes, and only --lost gives their keys up",
           text.waysOut());
     }
-    commandEnvironment.err().print(SurvivorText.RISKS);
+    commandEnvironment.err().print(SurvivorText.RISKS + text.deletions());
     lost.checkMayFence();
     lost.info().nodes().stream()
         .filter(LossInfo.Node::mayReturn)

@@ -23,8 +23,12 @@ record SurvivorText(SurvivorInfo plan) {
                 .map(
                     part ->
                         LossText.line(part.shard(), part.hashFrom(), part.hashTo(), fate(part))),
-            plan.refused().stream().map(SurvivorText::line))
+            refusedLines())
         .toList();
+  }
+
+  Stream<String> refusedLines() {
+    return plan.refused().stream().map(SurvivorText::line);
   }
 
   boolean namesAnyReplica() {

@@ -151,6 +151,38 @@ class SurvivorRulesTest {
     assertTrue(outcomes.contains("saved"), outcomes::toString);
   }
 
+  /** With one more entry than its followers, a deposed leader gives its lock another ticket. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void ruleD7_aCommittedWriteThatADeposedLeaderHasPreparedIsAppliedOrSaved(int moreEntries) {
+    try (var cluster = cluster(2, EngineKind.MEMORY)) {
+      SimNode survivor = survivor(cluster);
+      List<SimNode> lost = nodesOf(cluster, 0, false);
+      SimNode coordinator = nodesOf(cluster, 1, false).getFirst();
+      cluster.transferLeadership(survivor);
+      cluster.write(coordinator, Commands.put(keyIn(0, "warm"), "it learns who leads"));
+      lost.forEach(other -> cluster.cut(survivor, other));
+      for (int i = 0; i < moreEntries; i++) {
+        cluster.offer(survivor, cluster.shard(), Commands.put(keyIn(0, "other"), "uncommitted"));
+      }
+      List<String> keys = List.of(keyIn(0, "txn-pair"), keyIn(1, "txn-pair"));
+      var both =
+          new Transaction(
+              keys.stream().<Transaction.Op>map(key -> Commands.put(key, "v")).toList(),
+              Optional.empty());
+      assertInstanceOf(Outcome.Committed.class, cluster.write(coordinator, both));
+
+      RecoveryCommand.loseDisks(cluster, lost, survivor);
+      RecoveryCommand command = recover(cluster);
+      var convergence = new ConvergenceChecker(cluster.context(), cluster.nodes());
+      cluster.until("all locks have ended", () -> convergence.locked().isEmpty());
+
+      boolean isApplied = read(cluster, keys.getFirst()) instanceof Outcome.Found;
+      assertEquals(moreEntries == 0, isApplied);
+      assertEquals(isApplied, command.saved().isEmpty());
+    }
+  }
+
   /**
    * The survivor stops hearing its leader at each moment of a resharding, and the others go on for
    * a while. So its log ends before, within or after the split or merge that the map shows.

@@ -135,7 +135,7 @@ public final class Observer {
             set.map(each -> OptionalInt.of(each.getSpec().getReplicas()))
                 .orElse(OptionalInt.empty()),
             volumes(claims, cluster.getSpec().storage().size()),
-            states(set, pods, statuses),
+            states(set.filter(each -> isOf(cluster, each)), pods, statuses),
             set.map(each -> unmade(name, each, pods)).orElse(Collections.emptySortedMap()),
             best.map(clusters::get).map(info -> ClusterResponse.cluster(name, info)));
     return new Observation(
@@ -265,6 +265,12 @@ public final class Observer {
     return isNew ? Claim.PENDING : Claim.PENDING_WITH_DATA;
   }
 
+  /**
+   * A pod of a deleted StatefulSet counts as terminating. The garbage collector will delete it,
+   * though the pod may be ready until then.
+   *
+   * @param set empty if this resource has none
+   */
   private SortedMap<Integer, ObservedState.Pod> states(
       Optional<StatefulSet> set,
       SortedMap<Integer, Pod> pods,
@@ -274,11 +280,20 @@ public final class Observer {
         (ordinal, pod) -> {
           Optional<NodeStatus> told =
               Optional.ofNullable(statuses.get(ordinal)).map(ClusterResponse::nodeStatus);
-          ObservedState.Pod state = PodState.of(pod, stranded(pod), told);
+          ObservedState.Pod reported = PodState.of(pod, stranded(pod), told);
+          ObservedState.Pod state =
+              set.filter(each -> isOf(each, pod)).isPresent() ? reported : reported.ending();
           boolean restarts = set.filter(each -> RestartRequest.isPending(each, pod)).isPresent();
           states.put(ordinal, restarts ? state.awaitingRestart() : state);
         });
     return states;
+  }
+
+  /** Whether an object has this owner and not a predecessor of it, or can be adopted by it. */
+  private static boolean isOf(HasMetadata owner, HasMetadata object) {
+    return !owner.isMarkedForDeletion()
+        && (object.getMetadata().getOwnerReferences().isEmpty()
+            || object.hasOwnerReferenceFor(owner.getMetadata().getUid()));
   }
 
   /** Whether the pod is terminating on a Kubernetes node that no longer exists. */

@@ -179,6 +179,11 @@ public record ObservedState(
           template, running, ready, terminating, kubernetesNodeGone, trouble, nodeStatus, true);
     }
 
+    public Pod ending() {
+      return new Pod(
+          template, running, ready, true, kubernetesNodeGone, trouble, nodeStatus, awaitsRestart);
+    }
+
     /** Whether it has to be replaced, for another spec or on request. */
     boolean isOutdated(DesiredState desiredState) {
       return awaitsRestart || !template.equals(desiredState.template());

@@ -178,7 +178,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
 
   private void report(KVCluster cluster, KVClusterStatus status) {
     ResourceProblems.warnOfNew(eventPublisher, cluster, status);
-    statusWriter.write(cluster, status);
+    statusWriter.writeUnlessReplaced(cluster, status);
   }
 
   private UpdateControl<KVCluster> reconcile(KVCluster resource) {
@@ -239,7 +239,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
         .newFindings()
         .forEach(
             each -> eventPublisher.publish(cluster, Level.WARNING, each.reason(), each.message()));
-    statusWriter.write(cluster, status);
+    statusWriter.writeUnlessReplaced(cluster, status);
     return UpdateControl.<KVCluster>noUpdate().rescheduleAfter(nextDelay(stepOutcome));
   }
 

@@ -19,6 +19,7 @@ import java.net.HttpURLConnection;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -45,6 +46,8 @@ public final class StatusWriter<S extends Record & HasConditions> {
   /** The API server checks schema, rules and size one after the other, and may refuse each. */
   private static final int ATTEMPTS_MAX = 4;
 
+  private static final int CONFLICTS_MAX = 5;
+
   private static final PatchContext APPLY =
       new PatchContext.Builder()
           .withPatchType(PatchType.SERVER_SIDE_APPLY)
@@ -70,6 +73,26 @@ public final class StatusWriter<S extends Record & HasConditions> {
   /** Fails with a conflict if the resource has changed since it was read. */
   public void writeIfUnchanged(CustomResource<?, S> resource, S status) {
     write(resource, status, Map.of("resourceVersion", resource.getMetadata().getResourceVersion()));
+  }
+
+  /**
+   * Drops the status if the resource has been deleted and applied again since it was read: the new
+   * one would be {@code Ready} before it has a pod. The API server finds the resource by its name,
+   * and the version is the only precondition that it checks for the status of a custom resource.
+   */
+  void writeUnlessReplaced(CustomResource<?, S> resource, S status) {
+    Optional<CustomResource<?, S>> same = Optional.of(resource);
+    for (int attempt = 1; same.isPresent(); attempt++) {
+      try {
+        writeIfUnchanged(same.get(), status);
+        return;
+      } catch (KubernetesClientException e) {
+        if (attempt == CONFLICTS_MAX || !ApiErrors.isConflict(e)) {
+          throw e;
+        }
+        same = ClusterResources.current(client, resource);
+      }
+    }
   }
 
   private void write(CustomResource<?, S> resource, S status, Map<String, String> preconditions) {

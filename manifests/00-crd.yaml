@@ -1398,6 +1398,9 @@ spec:
                 \ with an older one"
               rule: "!has(self.restoreFrom) || !self.image.matches(':0[.][123][.]0(@|$)')"
           status:
+            default:
+              observedGeneration: -1
+              conditions: []
             description: "The last observed state, and the operator's current step\
               \ or wait."
             properties:
@@ -1487,9 +1490,9 @@ spec:
                   \ cluster."
                 type: "string"
               conditions:
-                description: "Ready, Progressing, Degraded, Accepted, DisruptionAllowed,\
-                  \ ReplicasEqual, Secured, with TLS CertificatesValid, with backups\
-                  \ BackedUp, and Warning while the nodes have one."
+                description: "Ready, Progressing, Degraded, Accepted, Reconciling,\
+                  \ DisruptionAllowed, ReplicasEqual, Secured, with TLS CertificatesValid,\
+                  \ with backups BackedUp, and Warning while the nodes have one."
                 items:
                   properties:
                     lastTransitionTime:

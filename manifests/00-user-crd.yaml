@@ -119,6 +119,9 @@ spec:
                 \ a Secret is called after it"
               rule: "!has(self.name) || self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')"
           status:
+            default:
+              observedGeneration: -1
+              conditions: []
             description: "The state that the operator last observed."
             properties:
               conditions:

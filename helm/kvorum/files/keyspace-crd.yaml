@@ -148,6 +148,9 @@ spec:
                 \ 24h or 7d"
               rule: "!has(self.keepDropped) || self.keepDropped.matches('^(([12]?[0-9]|30)d|([1-6]?[0-9]?[0-9]|7[01][0-9]|720)h)$')"
           status:
+            default:
+              observedGeneration: -1
+              conditions: []
             description: "The state that the operator last observed."
             properties:
               bytes:

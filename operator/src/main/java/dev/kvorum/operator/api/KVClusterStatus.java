@@ -17,7 +17,7 @@ public record KVClusterStatus(
     @JsonPropertyDescription("The generation of the spec that this status is about.")
         Long observedGeneration,
     @JsonPropertyDescription(
-            "Ready, Progressing, Degraded, Accepted, DisruptionAllowed, ReplicasEqual, Secured, with TLS CertificatesValid, with backups BackedUp, and Warning while the nodes have one.")
+            "Ready, Progressing, Degraded, Accepted, Reconciling, DisruptionAllowed, ReplicasEqual, Secured, with TLS CertificatesValid, with backups BackedUp, and Warning while the nodes have one.")
         List<Condition> conditions,
     @JsonPropertyDescription("Pods that are there.") @StatusReplicas Integer replicas,
     @JsonPropertyDescription("For the scale subresource: which pods are the cluster's.")

@@ -1,5 +1,6 @@
 package dev.kvorum.operator.reconcile;
 
+import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.plan.DesiredState;
 import dev.kvorum.operator.plan.Evictions;
@@ -35,6 +36,7 @@ final class Conditions {
 
   static final String UNREADABLE_STATE = "the cluster's state can't be read: ";
   static final String PROGRESSING = "Progressing";
+  static final String RECONCILING = "Reconciling";
   private static final String DEGRADED = "Degraded";
 
   private final DesiredState desiredState;
@@ -86,6 +88,22 @@ final class Conditions {
         false,
         (hasFailed ? Reason.RESTORE_FAILED : Reason.RESTORING).word(),
         "clients get 503 until the backup is restored: " + stepOutcome.message());
+  }
+
+  /**
+   * Adds {@code Reconciling}. Helm 4 and Flux read only that, {@code Stalled} and {@code Ready},
+   * and a cluster may be ready before it matches its spec. A refusal doesn't set {@code Stalled},
+   * which means failure to them: many refusals end by themselves, as when a Secret arrives late.
+   */
+  static List<Condition> withReconciling(List<Condition> conditions, ConditionMetadata metadata) {
+    HasConditions status = () -> conditions;
+    Condition progressing = HasConditions.find(status, PROGRESSING).orElseThrow();
+    Optional<Condition> refusal = HasConditions.refusal(status);
+    Condition cause = refusal.orElse(progressing);
+    boolean differs = refusal.isPresent() || progressing.getStatus().equals("True");
+    List<Condition> all = new ArrayList<>(conditions);
+    all.add(metadata.condition(RECONCILING, differs, cause.getReason(), cause.getMessage()));
+    return all;
   }
 
   List<Condition> all() {

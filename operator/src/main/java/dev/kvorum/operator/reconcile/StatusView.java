@@ -116,7 +116,8 @@ final class StatusView implements Conditions.Nodes {
         .ifPresent(copies -> conditions.replaceAll(copies::withProgress));
     return new KVClusterStatus(
         resource.getMetadata().getGeneration(),
-        new WarningConditions(observation.warnings(), metadata).addTo(conditions),
+        Conditions.withReconciling(
+            new WarningConditions(observation.warnings(), metadata).addTo(conditions), metadata),
         observation.pods().size(),
         selector(),
         observation.cluster().map(ClusterInfo::clusterId).orElse(null),

@@ -49,6 +49,7 @@ final class UnobservedStatus {
         List.of(
             metadata.unknown("Ready", reason, unwatched),
             metadata.condition(Conditions.PROGRESSING, false, reason, unwatched),
+            metadata.condition(Conditions.RECONCILING, true, reason, problem),
             metadata.unknown("Degraded", reason, unwatched),
             metadata.condition("Accepted", false, reason, problem)));
   }

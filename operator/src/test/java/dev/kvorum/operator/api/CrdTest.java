@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The CRD is generated from the Java classes and committed. {@code -Dtest=CrdTest -Drecord=true}
@@ -101,6 +103,17 @@ class CrdTest {
     }
   }
 
+  /** Helm 4 and Flux use kstatus, which takes a resource without a status for finished. */
+  @ParameterizedTest
+  @ValueSource(strings = {"crd", "keyspace-crd", "user-crd", "restore-crd"})
+  void aNewResourceHasAStatusOfAnotherGeneration(String file) throws IOException {
+    JsonNode status =
+        Serialization.yamlMapper()
+            .readTree(Files.readString(Path.of("../helm/kvorum/files/" + file + ".yaml")))
+            .at("/spec/versions/0/schema/openAPIV3Schema/properties/status/default");
+    assertEquals(-1, status.path("observedGeneration").asInt());
+  }
+
   private static CustomResourceDefinition crd() throws IOException {
     return crd(KVCluster.class, KVClusterSpec.class, KVClusterStatus.class);
   }
@@ -129,13 +142,12 @@ class CrdTest {
       SchemaLimits.addToSpec(schema.at("/properties/spec"), spec);
       SchemaLimits.addToStatus(schema.at("/properties/status"), status);
       orderColumns((ObjectNode) version, type);
-      if (type == KVRestore.class) { // kstatus takes a resource without a status for done
-        ((ObjectNode) schema.at("/properties/status"))
-            .putObject("default")
-            .put("observedGeneration", -1)
-            .put("phase", "Waiting")
-            .putArray("conditions");
+      ObjectNode unobserved = ((ObjectNode) schema.at("/properties/status")).putObject("default");
+      unobserved.put("observedGeneration", -1);
+      if (type == KVRestore.class) {
+        unobserved.put("phase", "Waiting");
       }
+      unobserved.putArray("conditions");
     }
     return Serialization.jsonMapper().treeToValue(tree, CustomResourceDefinition.class);
   }

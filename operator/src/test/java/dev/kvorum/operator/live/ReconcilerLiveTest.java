@@ -93,6 +93,7 @@ class ReconcilerLiveTest {
               "Progressing",
               "Degraded",
               "Accepted",
+              "Reconciling",
               "DisruptionAllowed",
               "ReplicasEqual",
               "Secured"),

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVUser;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -216,7 +217,9 @@ class UserLiveTest {
         reason,
         () -> {
           var status = user.get().getStatus();
-          return status != null && status.conditions().getLast().getReason().equals(reason);
+          return HasConditions.find(status, "Ready")
+              .filter(ready -> ready.getReason().equals(reason))
+              .isPresent();
         });
   }
 

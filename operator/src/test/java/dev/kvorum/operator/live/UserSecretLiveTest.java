@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVUser;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.dsl.Resource;
@@ -15,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -186,8 +186,8 @@ class UserSecretLiveTest {
     Eventually.that(
         reason,
         () ->
-            Optional.ofNullable(user().get().getStatus())
-                .filter(status -> status.conditions().getLast().getReason().equals(reason))
+            HasConditions.find(user().get().getStatus(), "Ready")
+                .filter(ready -> ready.getReason().equals(reason))
                 .isPresent(),
         () -> Serialization.asYaml(user().get()));
   }

@@ -14,7 +14,9 @@ import dev.kvorum.operator.observe.ClusterResponse;
 import dev.kvorum.operator.observe.Observation;
 import dev.kvorum.operator.plan.ObservedState;
 import dev.kvorum.operator.plan.Reason;
+import dev.kvorum.operator.plan.Step;
 import dev.kvorum.operator.tls.CertificateState;
+import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Instant;
@@ -76,7 +78,35 @@ class StatusViewTest {
     assertEquals(DOWN + "; node old of kv-1 is dead", degradedAfter(600, 2));
   }
 
+  /** Helm 4 and Flux wait for this condition and for {@code Ready}, and read no other. */
+  @Test
+  void aReadyClusterIsReconcilingUntilItMatchesItsSpec() {
+    members.add("{id: b, ordinal: 1, zone: node2, state: member, reachable: true}");
+    pods.put(1, pod(true, Optional.empty()));
+    var idle = new StepOutcome(StepOutcome.Phase.IDLE, "AsWanted", "it matches");
+    var refusal = new Step.Refuse(Reason.SHARDS_REFUSED, "too many");
+    var paused = StepOutcome.waiting(Reason.PAUSED, "spec.pause is true");
+    assertEquals("True Reshaping", reconciling(StepOutcome.waiting(Reason.RESHAPING, "a split")));
+    assertEquals("True ShardsRefused", reconciling(StepOutcome.refused(refusal)));
+    assertEquals("False Paused", reconciling(paused));
+    assertEquals("False AsWanted", reconciling(idle));
+    cluster.setStatus(UnobservedStatus.ofInvalidSpec(cluster, "spec.shards", CREATED));
+    assertEquals("spec.shards", message("Reconciling"));
+  }
+
+  private String reconciling(StepOutcome outcome) {
+    observe(0, 2, outcome);
+    assertEquals("2 of 2 nodes serve", message("Ready"));
+    Condition found = HasConditions.find(cluster.getStatus(), "Reconciling").orElseThrow();
+    return found.getStatus() + " " + found.getReason();
+  }
+
   private String degradedAfter(int seconds, int replicas) {
+    observe(seconds, replicas, StepOutcome.waiting(Reason.NODE_DOWN, "kv-1 is not ready"));
+    return message("Degraded");
+  }
+
+  private void observe(int seconds, int replicas, StepOutcome outcome) {
     NodeSecurity security = NodeSecurity.of(cluster);
     cluster.setStatus(
         StatusView.of(
@@ -86,11 +116,10 @@ class StatusViewTest {
                 new CertificateState.Unused(),
                 observation(replicas)),
             DesiredStates.of(cluster),
-            StepOutcome.waiting(Reason.NODE_DOWN, "kv-1 is not ready"),
+            outcome,
             Optional.empty(),
             BackupReport.NONE,
             CREATED.plusSeconds(seconds)));
-    return message("Degraded");
   }
 
   private String message(String type) {

@@ -47,6 +47,20 @@ class ChartTest {
   @TempDir Path scratch;
 
   @Test
+  void theNotesSayWhatToDeleteBeforeTheNamespaceOfTheOperator() throws Exception {
+    Helm helm = Helm.orSkip(scratch);
+    String rest = "  kubectl -n kvorum-system delete kv,kvuser,kvkeyspace --all\n";
+    assertTrue(
+        helm.notes("cluster.enabled=true")
+            .contains("  kubectl -n kvorum-system delete kvuser demo-app\n" + rest));
+    for (String other : List.of("cluster.closed=false", "cluster.namespace=shop")) {
+      String notes = helm.notes("cluster.enabled=true", other);
+      assertTrue(notes.contains(rest), notes);
+      assertFalse(notes.contains("delete kvuser demo-app"), notes);
+    }
+  }
+
+  @Test
   void chartRendersWhatTheManifestsHave() throws Exception {
     Map<String, JsonNode> rendered = new TreeMap<>();
     for (JsonNode object : rendered("cluster.enabled=true", "cluster.closed=false")) {

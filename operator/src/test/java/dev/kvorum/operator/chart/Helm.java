@@ -1,17 +1,25 @@
 package dev.kvorum.operator.chart;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Runs {@code helm} on the chart. */
 public final class Helm {
 
-  private final Program helm;
+  private static final Path CHART = Path.of("../helm/kvorum");
+  private static final List<String> WITH_CRDS =
+      List.of("--api-versions", "kvorum.dev/v1alpha1/KVCluster,kvorum.dev/v1alpha1/KVUser");
 
-  private Helm(Program helm) {
+  private final Program helm;
+  private final Path scratch;
+
+  private Helm(Program helm, Path scratch) {
     this.helm = helm;
+    this.scratch = scratch;
   }
 
   /**
@@ -20,7 +28,7 @@ public final class Helm {
    * @param scratch a directory for its output
    */
   public static Helm orSkip(Path scratch) {
-    return new Helm(Program.orSkip("helm", "what the chart renders", scratch));
+    return new Helm(Program.orSkip("helm", "what the chart renders", scratch), scratch);
   }
 
   public static boolean isThere() {
@@ -32,15 +40,37 @@ public final class Helm {
    * name=value}. It doesn't connect to Kubernetes.
    */
   Program.Answer template(String... values) throws IOException, InterruptedException {
-    return template(
-        List.of("--api-versions", "kvorum.dev/v1alpha1/KVCluster,kvorum.dev/v1alpha1/KVUser"),
-        values);
+    return template(WITH_CRDS, values);
   }
 
   Program.Answer template(List<String> options, String... values)
       throws IOException, InterruptedException {
+    return template(CHART, options, values);
+  }
+
+  /** {@code helm template} leaves the notes out, so a copy of the chart puts them in an object. */
+  String notes(String... values) throws IOException, InterruptedException {
+    Path copy = Files.createTempDirectory(scratch, "notes").resolve("kvorum");
+    try (Stream<Path> files = Files.walk(CHART)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(CHART.relativize(file)));
+      }
+    }
+    Files.writeString(
+        copy.resolve("templates/notes.yaml"),
+        "notes: {{ include (print .Template.BasePath \"/NOTES.txt\") . | toJson }}");
+    Program.Answer answer = template(copy, WITH_CRDS, values);
+    return Yaml.documents(answer.out()).stream()
+        .flatMap(each -> each.optional("notes").stream())
+        .findFirst()
+        .orElseThrow(() -> new IOException(answer.err()))
+        .asText();
+  }
+
+  private Program.Answer template(Path chart, List<String> options, String... values)
+      throws IOException, InterruptedException {
     List<String> command =
-        new ArrayList<>(List.of("template", "kvorum", "../helm/kvorum", "-n", "kvorum-system"));
+        new ArrayList<>(List.of("template", "kvorum", chart.toString(), "-n", "kvorum-system"));
     // A helm that was built without release settings assumes an old Kubernetes version.
     command.addAll(List.of("--kube-version", "1.34.0"));
     command.addAll(options);

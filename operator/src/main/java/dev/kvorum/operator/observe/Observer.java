@@ -15,6 +15,7 @@ import dev.kvorum.operator.plan.ObservedState.Volume;
 import dev.kvorum.operator.tls.CertificateProblem;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -280,7 +281,11 @@ public final class Observer {
         (ordinal, pod) -> {
           Optional<NodeStatus> told =
               Optional.ofNullable(statuses.get(ordinal)).map(ClusterResponse::nodeStatus);
-          ObservedState.Pod reported = PodState.of(pod, stranded(pod), told);
+          ObservedState.Pod own = PodState.of(pod, stranded(pod), told);
+          ObservedState.Pod reported =
+              own.ready() || own.trouble().isPresent()
+                  ? own
+                  : machineTrouble(pod).map(own::withTrouble).orElse(own);
           ObservedState.Pod state =
               set.filter(each -> isOf(each, pod)).isPresent() ? reported : reported.ending();
           boolean restarts = set.filter(each -> RestartRequest.isPending(each, pod)).isPresent();
@@ -294,6 +299,25 @@ public final class Observer {
     return !owner.isMarkedForDeletion()
         && (object.getMetadata().getOwnerReferences().isEmpty()
             || object.hasOwnerReferenceFor(owner.getMetadata().getUid()));
+  }
+
+  /** The pod of a lost machine shows no cause. Only messages depend on this, no decision. */
+  private Optional<String> machineTrouble(Pod pod) {
+    try {
+      return Optional.ofNullable(pod.getSpec().getNodeName())
+          .map(name -> client.nodes().withName(name).get())
+          .filter(Observer::isNotReady)
+          .map(machine -> "its machine %s is not ready".formatted(machine.getMetadata().getName()));
+    } catch (KubernetesClientException e) {
+      LOG.log(Level.WARNING, "can''t read whether a machine is ready: {0}", e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private static boolean isNotReady(Node machine) {
+    return machine.getStatus() != null
+        && machine.getStatus().getConditions().stream()
+            .anyMatch(each -> each.getType().equals("Ready") && !each.getStatus().equals("True"));
   }
 
   /** Whether the pod is terminating on a Kubernetes node that no longer exists. */

@@ -179,6 +179,18 @@ public record ObservedState(
           template, running, ready, terminating, kubernetesNodeGone, trouble, nodeStatus, true);
     }
 
+    public Pod withTrouble(String why) {
+      return new Pod(
+          template,
+          running,
+          ready,
+          terminating,
+          kubernetesNodeGone,
+          Optional.of(why),
+          nodeStatus,
+          awaitsRestart);
+    }
+
     public Pod ending() {
       return new Pod(
           template, running, ready, true, kubernetesNodeGone, trouble, nodeStatus, awaitsRestart);

@@ -34,13 +34,7 @@ public final class Planner {
     }
     ObservedState.Cluster cluster = seen.cluster().get();
     if (!cluster.coordinatorHeard()) {
-      return PodRepair.quorumLost(desiredState, seen)
-          .orElseGet(
-              () ->
-                  new Step.Wait(
-                      Reason.NO_COORDINATOR,
-                      "the nodes that answer don't reach the leader of shard 0"
-                          + PodRepair.troubles(desiredState, seen)));
+      return PodRepair.withoutQuorum(desiredState, seen);
     }
     if (hasImmutableChange(desiredState, cluster)) {
       return new Step.Refuse(

@@ -115,23 +115,30 @@ final class PodRepair {
                     "no node of the cluster answers" + troubles(desiredState, seen)));
   }
 
-  /**
-   * Refuses to go on if the volumes of most nodes are lost, also if another node still answers.
-   * Nodes above the journal's number don't count: they never belonged to the cluster, and only ran
-   * to check volumes before it was formed.
-   */
-  static Optional<Step> quorumLost(DesiredState desiredState, ObservedState seen) {
-    ObservedState.Journal journal = seen.journal().orElseThrow();
-    int nodes = journal.nodes();
-    List<String> emptyClaims =
-        seen.pods().headMap(nodes).entrySet().stream()
-            .filter(each -> each.getValue().waitsWithEmptyDisk())
-            .filter(
-                each ->
-                    !journal.founders().contains(each.getValue().nodeStatus().orElseThrow().node()))
-            .filter(each -> !isNew(seen, each.getKey()))
-            .map(each -> "data-" + desiredState.node(each.getKey()))
-            .toList();
+  /** The step while the nodes that answer have no quorum. That is usual while they start. */
+  static Step withoutQuorum(DesiredState desiredState, ObservedState seen) {
+    List<String> emptyClaims = emptyClaims(desiredState, seen);
+    String causes =
+        troubles(desiredState, seen)
+            + (emptyClaims.isEmpty()
+                ? ""
+                : ". The empty claims are " + String.join(", ", emptyClaims));
+    String advice =
+        causes.isEmpty()
+            ? ""
+            : ". If machines or volumes are gone for good, delete nothing, and find your case in docs/operate/disaster-recovery.md";
+    return quorumLost(desiredState, seen)
+        .orElseGet(
+            () ->
+                new Step.Wait(
+                    Reason.NO_COORDINATOR,
+                    "the nodes that answer don't reach the leader of shard 0" + causes + advice));
+  }
+
+  /** Refuses to go on if the volumes of most nodes are lost, also if another node still answers. */
+  private static Optional<Step> quorumLost(DesiredState desiredState, ObservedState seen) {
+    int nodes = seen.journal().orElseThrow().nodes();
+    List<String> emptyClaims = emptyClaims(desiredState, seen);
     return 2 * emptyClaims.size() > nodes
         ? Optional.of(
             new Step.Refuse(
@@ -139,6 +146,21 @@ final class PodRepair {
                 "%d of %d nodes have empty disks, although the cluster was formed. The empty claims are %s. Delete no volume. If you can, restore the lost volumes; otherwise follow docs/operate/kubernetes-quorum-loss.md, and salvage every other claim that can be mounted, also if its pod doesn't run"
                     .formatted(emptyClaims.size(), nodes, String.join(", ", emptyClaims))))
         : Optional.empty();
+  }
+
+  /**
+   * The claims that have lost their node's data. Nodes above the journal's number don't count: they
+   * never belonged to the cluster, and only ran to check volumes before it was formed.
+   */
+  private static List<String> emptyClaims(DesiredState desiredState, ObservedState seen) {
+    ObservedState.Journal journal = seen.journal().orElseThrow();
+    return seen.pods().headMap(journal.nodes()).entrySet().stream()
+        .filter(each -> each.getValue().waitsWithEmptyDisk())
+        .filter(
+            each -> !journal.founders().contains(each.getValue().nodeStatus().orElseThrow().node()))
+        .filter(each -> !isNew(seen, each.getKey()))
+        .map(each -> "data-" + desiredState.node(each.getKey()))
+        .toList();
   }
 
   /** Whether the cluster never had a node with this ordinal, according to the nodes that answer. */

@@ -81,6 +81,20 @@ class PodRepairTest {
   }
 
   @Test
+  void aClusterWithoutQuorumNamesItsEmptyClaimsAndThePageIfPodsCannotRun() {
+    PlannerFixture plannerFixture = well(3);
+    plannerFixture.coordinatorHeard = false;
+    String noLeader = "the nodes that answer don't reach the leader of shard 0";
+    assertEquals(noLeader, plannerFixture.next(desired(3, 4, "a")).because());
+    plannerFixture.pods.put(1, waiting("a", "new1"));
+    plannerFixture.pods.put(2, down("a", "its machine is not ready"));
+    assertEquals(
+        noLeader
+            + "; kv-2: its machine is not ready. The empty claims are data-kv-1. If machines or volumes are gone for good, delete nothing, and find your case in docs/operate/disaster-recovery.md",
+        plannerFixture.next(desired(3, 4, "a")).because());
+  }
+
+  @Test
   void newNodesThatWaitToJoinAreNotTakenForLostOnes() {
     PlannerFixture plannerFixture = well(7);
     plannerFixture.coordinatorHeard = false;

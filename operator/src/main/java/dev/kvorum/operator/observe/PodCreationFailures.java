@@ -18,6 +18,8 @@ final class PodCreationFailures {
   private static final String FAILED = "FailedCreate";
   private static final String DONE = "SuccessfulCreate";
   private static final String WHY = " failed error: ";
+  private static final String CHOWN_ADVICE =
+      ". That container comes from spec.storage.chown: set it to false if the volumes respect fsGroup or have the right owner already, or let the namespace allow the level baseline";
 
   private PodCreationFailures() {}
 
@@ -55,6 +57,9 @@ final class PodCreationFailures {
 
   private static String why(String message) {
     int at = message.indexOf(WHY);
-    return at < 0 ? message : message.substring(at + WHY.length());
+    String why = at < 0 ? message : message.substring(at + WHY.length());
+    return why.contains("violates PodSecurity") && why.contains("\"chown\"")
+        ? why + CHOWN_ADVICE
+        : why;
   }
 }

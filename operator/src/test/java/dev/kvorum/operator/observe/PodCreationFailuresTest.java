@@ -31,6 +31,22 @@ class PodCreationFailuresTest {
   }
 
   @Test
+  void podSecurityThatRefusesTheContainerChownNamesItsSetting() {
+    String failed = "create Pod kv-2 in StatefulSet kv failed error: ";
+    String why =
+        "pods \"kv-2\" is forbidden: violates PodSecurity \"restricted:latest\": runAsUser=0 (container \"%s\" must not set runAsUser=0)";
+    assertEquals(
+        Map.of(
+            2,
+            why.formatted("chown")
+                + ". That container comes from spec.storage.chown: set it to false if the volumes respect fsGroup or have the right owner already, or let the namespace allow the level baseline"),
+        refused(event("12:00:01", "FailedCreate", failed + why.formatted("chown"))));
+    assertEquals(
+        Map.of(2, why.formatted("sidecar")),
+        refused(event("12:00:01", "FailedCreate", failed + why.formatted("sidecar"))));
+  }
+
+  @Test
   void newestOfManyRefusalsCounts() {
     assertEquals(
         Map.of(2, "no such priority class"),

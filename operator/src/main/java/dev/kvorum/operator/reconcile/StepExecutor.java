@@ -5,6 +5,7 @@ import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.BootstrapRecordObject;
+import dev.kvorum.operator.model.DefaultContainer;
 import dev.kvorum.operator.model.NodeStatefulSet;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.model.RestartRequest;
@@ -92,8 +93,12 @@ final class StepExecutor {
   /** Updates the StatefulSet's pod template, and keeps its observed number of replicas. */
   Optional<Step.Refuse> refresh(KVCluster cluster, StatefulSet set) {
     StatefulSet wanted = NodeStatefulSet.of(cluster, set.getSpec().getReplicas(), claimSize(set));
-    return serverSideApply.applyUnlessRecent(
-        cluster, RestartRequest.carryOver(Optional.of(set), wanted), set);
+    return serverSideApply.applyUnlessRecent(cluster, succeeding(Optional.of(set), wanted), set);
+  }
+
+  /** Adds the parts of a StatefulSet that depend on the existing one. */
+  private static StatefulSet succeeding(Optional<StatefulSet> seen, StatefulSet wanted) {
+    return DefaultContainer.addTo(seen, RestartRequest.carryOver(seen, wanted));
   }
 
   private StepOutcome scale(Step.Scale step, KVCluster cluster, Observation observation) {
@@ -110,8 +115,7 @@ final class StepExecutor {
             .map(StepExecutor::claimSize)
             .orElse(new Quantity(cluster.getSpec().storage().size()));
     StatefulSet set =
-        RestartRequest.carryOver(
-            observation.set(), NodeStatefulSet.of(cluster, step.nodes(), size));
+        succeeding(observation.set(), NodeStatefulSet.of(cluster, step.nodes(), size));
     observation.set().ifPresent(seen -> ServerSideApply.setPreconditions(seen, set));
     return serverSideApply
         .apply(cluster, set)

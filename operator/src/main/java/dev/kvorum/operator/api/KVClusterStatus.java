@@ -50,8 +50,8 @@ public record KVClusterStatus(
   /**
    * A node.
    *
-   * @param state by the cluster: member, draining, joining or dead; otherwise by the node itself:
-   *     waiting-to-join
+   * @param state by the cluster: member, draining, joining, restarting or dead; otherwise by the
+   *     node itself: waiting-to-join
    */
   @JsonIgnoreProperties(ignoreUnknown = true)
   public record NodeView(

@@ -50,7 +50,7 @@ final class Conditions {
     /** The node's name with its machine and zone, as far as they are known. */
     String placedName(int ordinal);
 
-    /** Whether a scale-up has just added the node, so that the cluster doesn't miss it. */
+    /** Whether the node is new or restarts as planned, so that the cluster doesn't miss it. */
     boolean isOnItsWay(int ordinal);
   }
 

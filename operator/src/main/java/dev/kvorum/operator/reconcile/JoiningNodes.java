@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The nodes that a scale-up has added, until they serve for the first time. The cluster doesn't
- * miss them yet. A node becomes a member before its pod is ready, so the status remembers such a
- * node by {@link #MARK} in its state.
+ * The nodes of a new cluster and those that a scale-up has added, until they serve for the first
+ * time. The cluster doesn't miss them yet. A node becomes a member before its pod is ready, so the
+ * status remembers such a node by {@link #MARK} in its state.
  *
  * @param before the last status
  */
@@ -21,19 +21,31 @@ record JoiningNodes(Optional<KVClusterStatus> before, Observation observation, I
   static final String MARK = ", joining";
 
   /** Long enough to pull an image and to attach a volume. */
-  private static final Duration START_MAX = Duration.ofMinutes(5);
+  static final Duration START_MAX = Duration.ofMinutes(5);
 
   /** A new pod is unschedulable for a moment, until its volume exists. */
   private static final Duration TROUBLE_MAX = Duration.ofMinutes(1);
+
+  /** The nodes read a new bootstrap record within seconds. */
+  private static final Duration FORMATION_MAX = Duration.ofMinutes(1);
 
   boolean contains(int ordinal) {
     return !Conditions.serves(observation.observed(), ordinal)
         && before
             .filter(status -> status.clusterId() != null) // else it doesn't know the members
-            .filter(
+            .map(
                 status ->
                     Optional.ofNullable(status.nodes()).orElse(List.of()).stream()
                         .noneMatch(node -> node.ordinal() == ordinal && hasServed(node)))
+            .orElseGet(this::hasJustBeenFormed);
+  }
+
+  private boolean hasJustBeenFormed() {
+    return observation.cluster().isPresent()
+        && observation
+            .record()
+            .map(record -> Instant.parse(record.getMetadata().getCreationTimestamp()))
+            .filter(formed -> formed.plus(FORMATION_MAX).isAfter(now))
             .isPresent();
   }
 

@@ -41,6 +41,7 @@ final class StatusView implements Conditions.Nodes {
   private final DesiredState desiredState;
   private final Observation observation;
   private final JoiningNodes joining;
+  private final RestartingNodes restarting;
   private final Map<String, String> names = new HashMap<>();
 
   StatusView(KVCluster resource, DesiredState desiredState, Observation observation, Instant now) {
@@ -48,6 +49,7 @@ final class StatusView implements Conditions.Nodes {
     this.desiredState = desiredState;
     this.observation = observation;
     joining = new JoiningNodes(Optional.ofNullable(resource.getStatus()), observation, now);
+    restarting = new RestartingNodes(Optional.ofNullable(resource.getStatus()), observation, now);
     members()
         .forEach(
             member ->
@@ -170,7 +172,7 @@ final class StatusView implements Conditions.Nodes {
 
   @Override
   public boolean isOnItsWay(int ordinal) {
-    return joining.isOnItsWay(ordinal);
+    return joining.isOnItsWay(ordinal) || restarting.isOnItsWay(ordinal);
   }
 
   private String selector() {
@@ -213,7 +215,7 @@ final class StatusView implements Conditions.Nodes {
     String state =
         member
             .map(each -> (each.dead() ? "dead" : "member") + (each.draining() ? ", draining" : ""))
-            .map(text -> joining.contains(ordinal) ? text + JoiningNodes.MARK : text)
+            .map(text -> text + mark(ordinal))
             .or(() -> status.map(StatusInfo::phase))
             .orElse("silent");
     boolean isUnknown = member.isEmpty() && observation.observed().isServingUnknown();
@@ -230,6 +232,13 @@ final class StatusView implements Conditions.Nodes {
         isUnknown ? null : member.map(Member::leaders).orElse(0),
         status.map(StatusInfo::version).orElse(null),
         observation.observed().trouble(ordinal).orElse(null));
+  }
+
+  private String mark(int ordinal) {
+    if (joining.contains(ordinal)) {
+      return JoiningNodes.MARK;
+    }
+    return restarting.contains(ordinal) ? RestartingNodes.MARK : "";
   }
 
   private List<ShardView> shards() {

@@ -8,6 +8,7 @@ import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.operator.Samples;
 import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVCluster;
+import dev.kvorum.operator.model.BootstrapRecordObject;
 import dev.kvorum.operator.model.NodeSecurity;
 import dev.kvorum.operator.model.SecurityRollout;
 import dev.kvorum.operator.observe.ClusterResponse;
@@ -17,6 +18,7 @@ import dev.kvorum.operator.plan.Reason;
 import dev.kvorum.operator.plan.Step;
 import dev.kvorum.operator.tls.CertificateState;
 import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Instant;
@@ -31,12 +33,16 @@ import org.junit.jupiter.api.Test;
 /** A cluster of one node gets a second one, {@code kv-1}. Each status builds on the last. */
 class StatusViewTest {
   private static final Instant CREATED = Instant.parse("2026-01-01T12:00:00Z");
+  private static final int STOPPED_SECONDS = 3600;
   private static final String SOUND = "no node is missing";
   private static final String DOWN = "kv-1 on node2 in zone zone2 doesn't serve";
 
   private final KVCluster cluster = Samples.cluster("replicas: 2, replicationFactor: 1");
   private final List<String> members = new ArrayList<>();
   private final TreeMap<Integer, ObservedState.Pod> pods = new TreeMap<>();
+
+  private String permit = "null";
+  private Optional<ConfigMap> record = Optional.empty();
 
   @BeforeEach
   void oneNodeServes() {
@@ -76,6 +82,65 @@ class StatusViewTest {
     members.add("{id: old, ordinal: 1, zone: node3, state: dead}");
     pods.put(1, pod(false, Optional.empty()));
     assertEquals(DOWN + "; node old of kv-1 is dead", degradedAfter(600, 2));
+  }
+
+  @Test
+  void aNodeThatRestartsWithAPermitIsNotMissed() {
+    beginRestart();
+    assertEquals(SOUND, degradedAfter(1, 2));
+    permit = "null"; // the node has caught up, and its pod isn't ready yet
+    assertEquals(SOUND, degradedAfter(20, 2));
+    assertEquals("1 of 2 nodes serve: " + DOWN + ": it waits", message("Ready"));
+    pods.put(1, pod(true, Optional.empty()));
+    assertEquals(SOUND, degradedAfter(22, 2));
+    pods.put(1, pod(false, Optional.empty()));
+    assertEquals(DOWN, degradedAfter(24, 2));
+  }
+
+  @Test
+  void aRestartThatFailsOrTakesTooLongIsMissed() {
+    beginRestart();
+    assertEquals(SOUND, degradedAfter(299, 2));
+    assertEquals(DOWN, degradedAfter(300, 2));
+    pods.put(1, pod(false, Optional.of("ErrImagePull")));
+    assertEquals(DOWN + ": ErrImagePull", degradedAfter(1, 2));
+  }
+
+  @Test
+  void anOldPodThatStopsForARestartIsMissedOnlyIfItDoesNotEnd() {
+    beginRestart();
+    pods.put(1, pod(true, Optional.empty()).ending());
+    assertEquals(SOUND, degradedAfter(STOPPED_SECONDS, 2));
+    assertEquals(DOWN, degradedAfter(STOPPED_SECONDS + 300, 2));
+  }
+
+  @Test
+  void thePermitOfOneNodeDoesNotExcuseAnother() {
+    beginRestart();
+    permit = "{node: a}";
+    assertEquals(DOWN, degradedAfter(1, 2));
+  }
+
+  private void beginRestart() {
+    members.add("{id: b, ordinal: 1, zone: node2, state: member, reachable: true}");
+    pods.put(1, pod(true, Optional.empty()));
+    degradedAfter(0, 2);
+    permit = "{node: b}";
+    pods.put(1, pod(false, Optional.empty()));
+  }
+
+  @Test
+  void theNodesOfAClusterThatHasJustBeenFormedAreNotMissed() {
+    ConfigMap formed = BootstrapRecordObject.of(cluster, new TreeMap<>());
+    formed.getMetadata().setCreationTimestamp(CREATED.toString());
+    record = Optional.of(formed);
+    members.add("{id: b, ordinal: 1, zone: node2, state: member, reachable: true}");
+    pods.put(1, pod(false, Optional.empty()));
+    cluster.setStatus(null);
+    assertEquals(SOUND, degradedAfter(2, 2));
+    assertEquals(SOUND, degradedAfter(100, 2));
+    cluster.setStatus(null); // as after an outage, when the status has no members either
+    assertEquals(DOWN, degradedAfter(100, 2));
   }
 
   /** Helm 4 and Flux wait for this condition and for {@code Ready}, and read no other. */
@@ -132,15 +197,20 @@ class StatusViewTest {
         clusterId: c
         conductorHeard: true
         nodes: %s
+        permit: %s
         topology: {machines: {node1: zone1, node2: zone2, node3: zone3}}
         """;
     ClusterInfo info =
         AdminJson.read(
-            Serialization.unmarshal(yaml.formatted(members), JsonNode.class), ClusterInfo.class);
+            Serialization.unmarshal(yaml.formatted(members, permit), JsonNode.class),
+            ClusterInfo.class);
     var objects = new TreeMap<Integer, Pod>();
     for (int ordinal : pods.keySet()) {
       Pod pod = Samples.runningPod(cluster, "127.0.0.1");
       pod.getMetadata().setCreationTimestamp(CREATED.toString());
+      if (pods.get(ordinal).terminating()) {
+        pod.getMetadata().setDeletionTimestamp(CREATED.plusSeconds(STOPPED_SECONDS).toString());
+      }
       pod.getSpec().setNodeName("node" + (ordinal + 1));
       objects.put(ordinal, pod);
     }
@@ -152,7 +222,7 @@ class StatusViewTest {
             pods,
             Optional.of(ClusterResponse.cluster("kv", info))),
         Optional.empty(),
-        Optional.empty(),
+        record,
         objects,
         new TreeMap<>(),
         new TreeMap<>(),

@@ -56,6 +56,17 @@ groups:
       description: 'Leaderless shards of {{ $labels.job }} without a majority for a minute: {{ $value }}. Only requests with w=one and r=one work for their keys.'
       runbook: docs/reference/alerts.md
 
+  - alert: KvorumShardLost
+    # Only the leader of shard 0 has the metric, so the last sample bridges an election. The nodes have already waited for dead-after.
+    expr: max by (cluster, namespace, job, keyspace) (last_over_time(kvorum_lost_shards[2m])) > 0
+    for: 0m
+    labels:
+      severity: critical
+    annotations:
+      summary: Keyspace {{ $labels.keyspace }} of {{ $labels.job }} has lost shards
+      description: 'Lost shards of keyspace {{ $labels.keyspace }} of {{ $labels.job }}: {{ $value }}. Requests for their keys fail until nodes come back with their disks, or you recover the keyspace.'
+      runbook: docs/reference/alerts.md
+
   - alert: KvorumShardAtRisk
     expr: |
       count by (cluster, namespace, job) (

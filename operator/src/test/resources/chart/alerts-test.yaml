@@ -24,6 +24,32 @@ tests:
   - expr: ALERTS{alertstate="firing"}
     eval_time: 7m
 
+- name: a keyspace loses shards; the leader of shard 0 changes, and the new one sees them recovered later
+  interval: 1m
+  input_series:
+  - series: kvorum_lost_shards{job="orders", instance="10.0.0.1:9080", keyspace="carts"}
+    values: 0 0 2 2 stale
+  - series: kvorum_lost_shards{job="orders", instance="10.0.0.2:9080", keyspace="carts"}
+    values: _ _ _ _ _ 2 2 2 0 0
+  - series: kvorum_lost_shards{job="orders", instance="10.0.0.1:9080", keyspace="default"}
+    values: 0x3
+  alert_rule_test:
+  - alertname: KvorumShardLost
+    eval_time: 1m
+  - alertname: KvorumShardLost
+    eval_time: 4m
+    exp_alerts:
+    - exp_labels:
+        job: orders
+        keyspace: carts
+        severity: critical
+      exp_annotations:
+        summary: Keyspace carts of orders has lost shards
+        description: 'Lost shards of keyspace carts of orders: 2. Requests for their keys fail until nodes come back with their disks, or you recover the keyspace.'
+        runbook: docs/reference/alerts.md
+  - alertname: KvorumShardLost
+    eval_time: 8m
+
 - name: the only upgraded node has no replica of a shard that a node of 0.1.0 leads, until that one steps down
   interval: 1m
   input_series:

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +83,8 @@ class LostShardProcessTest {
     cluster.start(0);
     cluster.start(2);
     cluster.await(Duration.ZERO, () -> unless("Too few replicas are left", warnings()));
+    awaitLostShardsMetric("emptied", 1);
+    awaitLostShardsMetric("default", 0);
 
     assertHas("about 33 % of its keys", kv(3, "keyspaces recover emptied"));
     assertHas("was not typed", kv(3, "keyspaces recover emptied --lost"));
@@ -282,6 +285,23 @@ class LostShardProcessTest {
     try (var http = new RawHttp(cluster.port(0, 1), 60_000)) {
       return http.send(method, path, Map.of(), body);
     }
+  }
+
+  /** Only the leader of shard 0 has the sample. */
+  private void awaitLostShardsMetric(String keyspace, int shards) throws Exception {
+    String sample = "kvorum_lost_shards{keyspace=\"%s\",} %d.0".formatted(keyspace, shards);
+    cluster.await(
+        Duration.ZERO,
+        () -> {
+          List<String> samples = new ArrayList<>();
+          for (int node = 0; node < 3; node++) {
+            try (var http = new RawHttp(cluster.port(node, 1), 60_000)) {
+              String metrics = http.send("GET", "/metrics", Map.of(), "").body();
+              samples.addAll(metrics.lines().filter(sample::equals).toList());
+            }
+          }
+          return samples.size() == 1 ? "" : samples.size() + " nodes have " + sample;
+        });
   }
 
   private String warnings() throws IOException {

@@ -2,14 +2,18 @@ package dev.kvorum.kvnode.http.metrics;
 
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.NodeReport.Traffic;
+import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.Operation;
+import dev.kvorum.kvnode.meta.ShardLoss;
 import io.prometheus.client.Collector;
 import io.prometheus.client.CounterMetricFamily;
 import io.prometheus.client.GaugeMetricFamily;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -30,6 +34,7 @@ final class ClusterCollector extends Collector {
     return List.of(
         operations(),
         waiting(),
+        lostShards(),
         level(),
         roundTrips(),
         new CounterMetricFamily(
@@ -95,6 +100,29 @@ final class ClusterCollector extends Collector {
         .localClusterView()
         .ifPresent(
             observedCluster -> family.addMetric(List.of(), observedCluster.waiting().size()));
+    return family;
+  }
+
+  /**
+   * Only the node that coordinates operations has samples, because the map of a node that is cut
+   * off may be old. As in the warning of {@code kv status}, a silent node counts once it is dead.
+   */
+  private MetricFamilySamples lostShards() {
+    var family =
+        new GaugeMetricFamily(
+            "kvorum_lost_shards",
+            "Shards that can't serve unless dead nodes come back or the keyspace is recovered.",
+            List.of("keyspace"));
+    Optional<ObservedCluster> view = cluster.localClusterView();
+    Optional<ClusterState> state = cluster.state();
+    if (view.isPresent() && state.isPresent()) {
+      var evidence =
+          new ShardLoss.Evidence(
+              state.get(), _ -> true, cluster.health()::of, view.get().shards()::containsKey);
+      for (Keyspace keyspace : state.get().keyspaces()) {
+        family.addMetric(List.of(keyspace.name()), evidence.of(keyspace).shards().size());
+      }
+    }
     return family;
   }
 }

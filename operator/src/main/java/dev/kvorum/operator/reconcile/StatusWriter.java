@@ -78,7 +78,7 @@ public final class StatusWriter<S extends Record & HasConditions> {
   /**
    * Drops the status if the resource has been deleted and applied again since it was read: the new
    * one would be {@code Ready} before it has a pod. The API server finds the resource by its name,
-   * and the version is the only precondition that it checks for the status of a custom resource.
+   * so each attempt names the version that was read.
    */
   void writeUnlessReplaced(CustomResource<?, S> resource, S status) {
     Optional<CustomResource<?, S>> same = Optional.of(resource);

@@ -61,7 +61,7 @@ record RestoreOutcome(KVRestore restore, TargetCluster cluster, Optional<Restore
         plain.message()
             + naming(
                 leftOut,
-                " without the keyspaces %s: no point has them, back to the last backup of all keyspaces")
+                " without the keyspaces %s: the backups lack them, and the log of the Job says why")
             + naming(
                 fewerReplicas,
                 ". The keyspaces %s have the cluster's replication factor: it has too few nodes for that in the backup");

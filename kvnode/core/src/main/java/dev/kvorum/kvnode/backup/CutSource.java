@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.backup;
 
+import java.util.List;
 import java.util.Optional;
 
 /** A cut with its rows: of a running cluster, or of the disk of a stopped node. */
@@ -12,6 +13,11 @@ public interface CutSource extends AutoCloseable {
 
   /** Reads the pages of a shard one after the other, from 0 on; several shards at a time. */
   RowPage page(CutShard shard, int number, int bytesMax);
+
+  /** The replicas of a leaderless keyspace on a salvaged disk, after their rows are read. */
+  default List<SalvagedReplica> replicas(CutKeyspace keyspace) {
+    return List.of();
+  }
 
   /** How far the rows of a keyspace are read, in words; empty if that is unknown. */
   default Optional<String> progress(String keyspace) {

@@ -22,7 +22,10 @@ public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut)
     /** Those whose history keeps renewals. */
     INCREMENTAL,
 
-    ALL
+    ALL,
+
+    /** As {@link #ALL} at any feature level, since no node takes part. */
+    ON_DISK
   }
 
   /** All keyspaces that a cut can have. */
@@ -40,12 +43,9 @@ public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut)
     return new KeyspaceSelection(taken, leftOut);
   }
 
-  /**
-   * Also names the keyspaces that have no name of their own: their data ends with the disk. It
-   * leaves leaderless keyspaces out: no disk is known to have the newest writes of a whole shard.
-   */
+  /** Also names the keyspaces that have no name of their own: their data ends with the disk. */
   public static KeyspaceSelection ofSalvage(ClusterState state) {
-    KeyspaceSelection all = all(state, Modes.RAFT);
+    KeyspaceSelection all = all(state, Modes.ON_DISK);
     Stream<Cut.LeftOut> unnamed =
         state.keyspaces().stream()
             .filter(keyspace -> !keyspace.hasPlainName())
@@ -62,7 +62,9 @@ public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut)
   /** A drop may wait for ever for a shard without a majority, and must not block backups. */
   private static Optional<String> reasonToLeaveOut(
       Keyspace keyspace, ClusterState state, Modes modes) {
-    if (keyspace.isLeaderless() && (modes != Modes.ALL || !allowsLeaderless(state))) {
+    boolean takesLeaderless =
+        modes == Modes.ON_DISK || (modes == Modes.ALL && allowsLeaderless(state));
+    if (keyspace.isLeaderless() && !takesLeaderless) {
       return Optional.of("leaderless");
     }
     if (keyspace.settings().closed() && state.successor(keyspace.name()).isEmpty()) {

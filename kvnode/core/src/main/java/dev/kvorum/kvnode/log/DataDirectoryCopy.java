@@ -64,7 +64,11 @@ public final class DataDirectoryCopy {
     }
   }
 
-  /** Opens the log of a copy although it has lost an end, and reports that. */
+  /**
+   * Opens the log of a copy although it has lost an end.
+   *
+   * @param report is called only in that case
+   */
   public static Wal openLog(
       Disk copy, ToLongFunction<RecoveredReplica> indexInEngine, Consumer<String> report)
       throws IOException {

@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.kvnode.backup.ReplicaPager;
+import dev.kvorum.kvnode.backup.SalvagedReplica.Condition;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.heap.HeapBudget;
@@ -14,6 +16,7 @@ import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.NodeHealth;
+import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.PeerResponseHandler;
 import dev.kvorum.kvnode.peer.Peers;
@@ -38,6 +41,8 @@ import dev.kvorum.kvnode.shard.route.LocalShards;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +90,10 @@ final class OfflineReplicas implements AutoCloseable {
   private final Engines engines;
   private final WalWriter walWriter;
   private final LocalReplicas replicas;
+  private boolean isLogDamaged;
+
+  /** Damage that a reader finds later must not start a repair, which would close engines. */
+  private volatile boolean hasAppliedAll;
 
   OfflineReplicas(Path data, Consumer<String> report) throws IOException {
     directory = DataDirectory.open(data);
@@ -95,7 +104,9 @@ final class OfflineReplicas implements AutoCloseable {
     map.saved(state());
     directory.home().checkLogExists(directory.disk());
     engines = new Engines(data, CACHE_BYTES, CACHE_BYTES, threads);
-    Wal wal = DataDirectoryCopy.openLog(directory.disk(), this::indexInEngine, report);
+    Wal wal =
+        DataDirectoryCopy.openLog(
+            directory.disk(), this::indexInEngine, report.andThen(_ -> isLogDamaged = true));
     wal.recovered().forEach(log -> logs.put(log.replica(), log));
     walWriter = new WalWriter(wal);
 
@@ -127,7 +138,12 @@ final class OfflineReplicas implements AutoCloseable {
     refuseDamage();
     map.addListener(_ -> replicas.review());
     replicas.review();
-    scheduler.everyTick(replicas::tick);
+    scheduler.everyTick(
+        now -> {
+          if (!hasAppliedAll) {
+            replicas.tick(now);
+          }
+        });
     threads.start("wal", walWriter);
     threads.startAll("replicas", scheduler.tasks());
   }
@@ -165,8 +181,31 @@ final class OfflineReplicas implements AutoCloseable {
         .toList();
   }
 
+  /** The replicas of a leaderless keyspace that have entered an epoch. */
+  List<ReplicaPager> pagersOf(Keyspace keyspace, Consumer<String> report) {
+    ClusterState state = state();
+    List<ReplicaPager> pagers = new ArrayList<>();
+    for (ShardDescriptor shard : state.allShardsOf(keyspace.name()).toList()) {
+      Optional<NodeHealth.DamagedReplica> damage =
+          damaged().filter(each -> each.shard() == shard.id()).findFirst();
+      damage.ifPresent(
+          found ->
+              report.accept(
+                  "shard %d: its replica is damaged: %s".formatted(shard.id(), found.cause())));
+      Condition ofLog = isLogDamaged ? Condition.LOG_DAMAGED : Condition.COMPLETE;
+      Condition ofFiles = damage.isPresent() ? Condition.DAMAGED : ofLog;
+      local
+          .leaderlessReplica(shard.id())
+          .flatMap(replica -> replica.machine().registers())
+          .filter(machine -> machine.shardState().isPresent())
+          .ifPresent(machine -> pagers.add(new ReplicaPager(machine, node(), ofFiles, report)));
+    }
+    return pagers;
+  }
+
   private List<RaftReplica> running() {
-    return Stream.concat(local.replicas().stream(), replicas.survivors().running().stream())
+    return Stream.of(local.replicas(), local.leaderlessReplicas(), replicas.survivors().running())
+        .flatMap(Collection::stream)
         .toList();
   }
 
@@ -180,13 +219,35 @@ final class OfflineReplicas implements AutoCloseable {
     return new LogPosition(index, log == null ? LogPosition.FOUNDING.term() : log.termAt(index));
   }
 
-  /** A replica without its state would pass for an empty one. */
+  /**
+   * A Raft replica without its state would pass for an empty one. A leaderless one isn't opened, so
+   * its shard counts as missing.
+   */
   private void refuseDamage() {
-    for (NodeHealth.DamagedReplica damaged : replicas.damage().replicas()) {
-      if (damaged.isDamaged()) {
-        throw new EngineException(EngineException.Reason.DAMAGED, damaged.cause());
-      }
+    ClusterState state = state();
+    refuse(
+        damaged().filter(each -> state.shard(each.shard()).filter(state::isLeaderless).isEmpty()));
+  }
+
+  private static void refuse(Stream<NodeHealth.DamagedReplica> damaged) {
+    Optional<String> cause = damaged.map(NodeHealth.DamagedReplica::cause).findFirst();
+    if (cause.isPresent()) {
+      throw new EngineException(EngineException.Reason.DAMAGED, cause.get());
     }
+  }
+
+  private Stream<NodeHealth.DamagedReplica> damaged() {
+    return replicas.damage().replicas().stream().filter(NodeHealth.DamagedReplica::isDamaged);
+  }
+
+  /** Damage may close the store that a replica shares with sound ones, until they open again. */
+  private boolean awaitsSoundReplicas() {
+    List<Long> damaged = damaged().map(NodeHealth.DamagedReplica::replica).toList();
+    List<Long> running = running().stream().map(RaftReplica::id).toList();
+    return !damaged.isEmpty()
+        && state().shards().stream()
+            .flatMap(shard -> shard.replicaOn(node()).stream().boxed())
+            .anyMatch(id -> logs.containsKey(id) && !damaged.contains(id) && !running.contains(id));
   }
 
   private long lastOnDisk(RaftReplica replica) {
@@ -204,6 +265,7 @@ final class OfflineReplicas implements AutoCloseable {
     long changedNanos = System.nanoTime();
     while (true) {
       local.replicas().forEach(replica -> replica.knowCommitted(Long.MAX_VALUE));
+      local.leaderlessReplicas().forEach(replica -> replica.knowCommitted(Long.MAX_VALUE));
       LockSupport.parkNanos(POLL_NANOS);
       CompletableFuture.runAsync(() -> {}, background.queues()).join(); // replicas are opened there
       refuseDamage();
@@ -222,7 +284,11 @@ final class OfflineReplicas implements AutoCloseable {
         before = applied;
         changedNanos = System.nanoTime();
       } else if (System.nanoTime() - changedNanos
-          >= (behind.isEmpty() ? 2 * POLL_NANOS : STUCK_NANOS)) {
+          >= (behind.isEmpty() && !awaitsSoundReplicas() ? 2 * POLL_NANOS : STUCK_NANOS)) {
+        if (awaitsSoundReplicas()) {
+          refuse(damaged());
+        }
+        hasAppliedAll = true;
         return behind;
       }
     }

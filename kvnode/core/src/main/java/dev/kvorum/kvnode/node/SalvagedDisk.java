@@ -6,7 +6,9 @@ import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.CutSource;
 import dev.kvorum.kvnode.backup.HashRangeCoverage;
 import dev.kvorum.kvnode.backup.KeyspaceSelection;
+import dev.kvorum.kvnode.backup.ReplicaPager;
 import dev.kvorum.kvnode.backup.RowPage;
+import dev.kvorum.kvnode.backup.SalvagedReplica;
 import dev.kvorum.kvnode.backup.ShardViewPager;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.disk.Directories;
@@ -54,6 +56,10 @@ public final class SalvagedDisk implements CutSource {
   private final Path copy;
   private final OfflineReplicas replicas;
   private final Map<CutShard, ShardViewPager> views = new HashMap<>();
+
+  /** Of the leaderless replicas, by the id of their shard. */
+  private final Map<String, ReplicaPager> pagers = new HashMap<>();
+
   private final Cut cut;
 
   /**
@@ -97,7 +103,13 @@ public final class SalvagedDisk implements CutSource {
     KeyspaceSelection selection = KeyspaceSelection.ofSalvage(state);
     List<CutKeyspace> keyspaces =
         selection.taken().stream()
-            .map(keyspace -> CutKeyspace.of(keyspace, view(keyspace, stoppedMillis, report)))
+            .map(
+                keyspace ->
+                    CutKeyspace.of(
+                        keyspace,
+                        keyspace.isLeaderless()
+                            ? leaderlessShards(keyspace, report)
+                            : view(keyspace, stoppedMillis, report)))
             .toList();
     cut =
         new Cut(
@@ -118,6 +130,15 @@ public final class SalvagedDisk implements CutSource {
       }
     }
     return newest;
+  }
+
+  private List<CutShard> leaderlessShards(Keyspace keyspace, Consumer<String> report) {
+    List<CutShard> shards = new ArrayList<>();
+    for (ReplicaPager pager : replicas.pagersOf(keyspace, report)) {
+      shards.add(pager.replica().shard());
+      pagers.put(shards.getLast().id(), pager);
+    }
+    return shards;
   }
 
   /** Where two replicas have the same hashes, as in a merge, the one with the newer keys counts. */
@@ -196,7 +217,17 @@ public final class SalvagedDisk implements CutSource {
 
   @Override
   public RowPage page(CutShard shard, int number, int bytesMax) {
-    return Objects.requireNonNull(views.get(shard)).read(number, bytesMax).orElseThrow();
+    ReplicaPager pager = pagers.get(shard.id());
+    return pager != null
+        ? pager.next(bytesMax)
+        : Objects.requireNonNull(views.get(shard)).read(number, bytesMax).orElseThrow();
+  }
+
+  @Override
+  public List<SalvagedReplica> replicas(CutKeyspace keyspace) {
+    return keyspace.shards().stream()
+        .map(shard -> Objects.requireNonNull(pagers.get(shard.id())).replica())
+        .toList();
   }
 
   @Override

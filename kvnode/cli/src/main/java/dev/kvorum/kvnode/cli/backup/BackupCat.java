@@ -60,9 +60,11 @@ final class BackupCat implements Callable<Integer> {
       chain.read(
           rows -> {
             for (BackupRow row : rows) {
-              lines.write(row);
+              if (!row.isDeletion()) {
+                lines.write(row);
+                printed.incrementAndGet();
+              }
             }
-            printed.addAndGet(rows.size());
             if (out.checkError()) {
               throw new OutputClosedException();
             }
@@ -76,7 +78,9 @@ final class BackupCat implements Callable<Integer> {
             .createObjectNode()
             .put("id", chain.manifest().id())
             .put("keyspace", keyspace)
-            .put("rows", chain.manifest().isIncrement() ? printed.get() : chain.rows()));
+            .put(
+                "rows",
+                chain.manifest().source().equals(Manifest.CUT) ? chain.rows() : printed.get()));
   }
 
   private static final class OutputClosedException extends IOException {

@@ -210,9 +210,9 @@ final class BackupList implements Callable<Integer> {
     return manifest.keyspaceNames().stream()
         .map(
             name ->
-                notPointInTime.contains(name)
-                    ? name + " (not point-in-time)"
-                    : name + lack(manifest.contents(name)))
+                name
+                    + (notPointInTime.contains(name) ? " (not point-in-time)" : "")
+                    + lack(manifest.contents(name)))
         .collect(Collectors.joining(", "));
   }
 

@@ -14,7 +14,7 @@ import java.util.concurrent.Semaphore;
 
 /** Reads the rows of one keyspace of a point, and checks them against the sum in its manifest. */
 record BackupReader(BackupFolder folder, Manifest.Contents contents, RowSink sink) {
-  private static final int BATCH_BYTES = 64 << 10;
+  static final int BATCH_BYTES = 64 << 10;
 
   /** A small part may have large values, so the heap limits how many are unpacked at a time. */
   private static final Semaphore UNPACKERS = new Semaphore(Workers.PROCESSORS);
@@ -87,12 +87,13 @@ record BackupReader(BackupFolder folder, Manifest.Contents contents, RowSink sin
           sum = sum.plus(begun.remove().get());
           room += part.bytes();
         }
-        reader.check(sum);
+        check(reader.folder, reader.contents, sum);
       }
     }
   }
 
-  private void check(RowChecksum sum) throws DamagedBackupException {
+  static void check(BackupFolder folder, Manifest.Contents contents, RowChecksum sum)
+      throws DamagedBackupException {
     if (!sum.equals(contents.rowSum())) {
       throw folder.damaged(
           "keyspace %s has %s, and the nodes had %s"

@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
       "  kv backup salvage --data data/node3 --scratch /var/tmp --to /backups",
       "",
       "Run it for each disk that is left, and restore all these backups into a new cluster.",
-      "It never writes to --data. Writes after the times that it prints may be lost."
+      "It never writes to --data. Writes after the times that it prints may be lost.",
+      "Of a leaderless keyspace, the restore takes the newest version of each key from all disks."
     })
 final class BackupSalvage implements Callable<Integer> {
 
@@ -74,13 +75,24 @@ final class BackupSalvage implements Callable<Integer> {
           data + " can't be salvaged: " + BackupFailures.describe(e), "Nothing in it was changed.");
     }
     for (CutKeyspace keyspace : disk.cut().keyspaces()) {
-      keyspace
-          .shards()
-          .forEach(shard -> err.println(keyspace.name() + ": " + RestorePlan.describe(shard)));
+      if (!keyspace.isLeaderless()) {
+        keyspace
+            .shards()
+            .forEach(shard -> err.println(keyspace.name() + ": " + RestorePlan.describe(shard)));
+      }
     }
     Manifest manifest =
         new VerifiedBackupWriter(repository, node.version(), BackupWriter.PART_BYTES, err)
             .make(disk, Manifest.SALVAGE);
+    for (String name : manifest.notPointInTime()) {
+      manifest
+          .contents(name)
+          .replicas()
+          .forEach(replica -> err.println(name + ": " + SalvagedKeys.describe(replica)));
+      err.println(
+          "keyspace %s is leaderless: this disk may lack writes and deletions of any time, so salvage all disks"
+              .formatted(name));
+    }
     BackupSummary.printVerified(
         manifest, BackupSummary.verifiedJson(manifest), output, commandEnvironment);
   }

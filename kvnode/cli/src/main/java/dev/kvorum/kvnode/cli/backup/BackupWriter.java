@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.CutSource;
+import dev.kvorum.kvnode.backup.SalvagedReplica;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.io.IOException;
@@ -16,6 +17,9 @@ import java.util.Map;
 record BackupWriter(BackupFolder folder, int partBytes, PrintStream err) {
 
   static final int PART_BYTES = 16 << 20;
+
+  /** The restore of a leaderless keyspace holds a part of each salvaged disk at the same time. */
+  private static final int SALVAGED_PART_BYTES = 2 << 20;
 
   /**
    * After a failure it deletes what it has written, as the target may be full.
@@ -30,11 +34,11 @@ record BackupWriter(BackupFolder folder, int partBytes, PrintStream err) {
       List<Manifest.Contents> keyspaces = new ArrayList<>();
       for (CutKeyspace keyspace : cut.keyspaces()) {
         Manifest.Chain chain = chains.getOrDefault(keyspace.name(), Manifest.Chain.WHOLE);
-        keyspaces.add(write(keyspace, source, chain));
+        keyspaces.add(write(keyspace, source, kind, chain));
       }
       var manifest =
           new Manifest(
-              folder.name().isIncrement() ? Manifest.INCREMENT_FORMAT : Manifest.FORMAT,
+              format(cut, kind),
               folder.name().id(),
               kind,
               version,
@@ -53,13 +57,28 @@ record BackupWriter(BackupFolder folder, int partBytes, PrintStream err) {
     }
   }
 
-  private Manifest.Contents write(CutKeyspace keyspace, CutSource source, Manifest.Chain chain)
+  private int format(Cut cut, String kind) {
+    if (cut.keyspaces().stream().anyMatch(keyspace -> isOfReplicas(keyspace, kind))) {
+      return Manifest.LEADERLESS_SALVAGE_FORMAT;
+    }
+    return folder.name().isIncrement() ? Manifest.INCREMENT_FORMAT : Manifest.FORMAT;
+  }
+
+  /** Whether the rows are those of single leaderless replicas, and not read by quorum. */
+  private static boolean isOfReplicas(CutKeyspace keyspace, String kind) {
+    return keyspace.isLeaderless() && kind.equals(Manifest.SALVAGE);
+  }
+
+  private Manifest.Contents write(
+      CutKeyspace keyspace, CutSource source, String kind, Manifest.Chain chain)
       throws IOException {
+    boolean isOfReplicas = isOfReplicas(keyspace, kind);
+    int bytes = isOfReplicas ? Math.min(partBytes, SALVAGED_PART_BYTES) : partBytes;
     var progress =
         new RowProgress(err, keyspace.name() + ": written")
             .with(() -> source.progress(keyspace.name()));
     try (var rows = new MergedRows(source, keyspace);
-        var writer = new PartWriter(folder, keyspace.name(), partBytes)) {
+        var writer = new PartWriter(folder, keyspace.name(), bytes)) {
       long highestVersion = 0;
       while (rows.hasNext()) {
         BackupRow row = rows.next();
@@ -67,13 +86,26 @@ record BackupWriter(BackupFolder folder, int partBytes, PrintStream err) {
         highestVersion = Math.max(highestVersion, row.version());
         progress.add(1);
       }
-      CutKeyspace written =
-          keyspace.isLeaderless()
-              ? keyspace.with(List.of(CutShard.ofLeaderless(keyspace.id(), highestVersion)))
-              : keyspace;
+      List<SalvagedReplica> replicas = List.of();
+      List<CutShard> shards = keyspace.shards();
+      if (isOfReplicas) {
+        replicas = source.replicas(keyspace);
+        shards =
+            replicas.stream()
+                .filter(SalvagedReplica::standsForShard)
+                .map(SalvagedReplica::shard)
+                .toList();
+      } else if (keyspace.isLeaderless()) {
+        shards = List.of(CutShard.ofLeaderless(keyspace.id(), highestVersion));
+      }
       long count = rows.sum().rows();
       return new Manifest.Contents(
-          written, count, rows.sum().hex(), writer.finish(), chain.plus(count));
+          keyspace.with(shards),
+          count,
+          rows.sum().hex(),
+          writer.finish(),
+          chain.plus(count),
+          replicas);
     }
   }
 

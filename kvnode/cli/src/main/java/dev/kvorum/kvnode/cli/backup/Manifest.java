@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.backup;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -13,6 +14,7 @@ import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.HashRangeCoverage;
 import dev.kvorum.kvnode.backup.RowChecksum;
+import dev.kvorum.kvnode.backup.SalvagedReplica;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.meta.HashRange;
@@ -51,6 +53,12 @@ record Manifest(
   /** Its rows may be deletions, and its keyspaces may need a parent. */
   static final int INCREMENT_FORMAT = 2;
 
+  /**
+   * A salvage with leaderless keyspaces. An earlier kv must refuse it: that would take each shard
+   * from one disk, and restore deleted keys.
+   */
+  static final int LEADERLESS_SALVAGE_FORMAT = 3;
+
   /** All shards of a running cluster at one moment. */
   static final String CUT = "cut";
 
@@ -74,8 +82,19 @@ record Manifest(
    * The rows of one keyspace.
    *
    * @param sum as the nodes have computed it: see {@link RowChecksum}
+   * @param replicas of a leaderless keyspace in a salvage, whose rows include deletions
    */
-  record Contents(CutKeyspace keyspace, long rows, String sum, List<Part> parts, Chain chain) {
+  record Contents(
+      CutKeyspace keyspace,
+      long rows,
+      String sum,
+      List<Part> parts,
+      Chain chain,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<SalvagedReplica> replicas) {
+    Contents(CutKeyspace keyspace, long rows, String sum, List<Part> parts, Chain chain) {
+      this(keyspace, rows, sum, parts, chain, List.of());
+    }
+
     RowChecksum rowSum() {
       return RowChecksum.parse(rows, sum);
     }
@@ -107,7 +126,9 @@ record Manifest(
           && (chain.isWhole() || BackupName.isId(chain.parent()))
           && parts.stream()
               .allMatch(part -> part.name().matches("[a-z][a-z0-9-]*/\\d+\\.ndjson\\.gz"))
-          && keyspace.shards().stream()
+          && replicas.stream().allMatch(replica -> replica.shard().id().matches("\\d{1,18}"))
+          && Stream.concat(
+                  keyspace.shards().stream(), replicas.stream().map(SalvagedReplica::shard))
               .allMatch(
                   shard ->
                       0 <= shard.from()
@@ -230,7 +251,7 @@ record Manifest(
   static Manifest decode(byte[] bytes, BackupName backup) throws DamagedBackupException {
     try {
       JsonNode json = JSON.readTree(bytes);
-      if (json.path("format").asInt() > INCREMENT_FORMAT) {
+      if (json.path("format").asInt() > LEADERLESS_SALVAGE_FORMAT) {
         throw BackupFailures.failed(
             "backup %s has format %s".formatted(backup.id(), json.path("format")),
             "Use kv " + json.path("writtenBy").asText() + " or a later one.");
@@ -239,6 +260,7 @@ record Manifest(
       addDefault(json, "keyspaceIds", Map.of());
       for (JsonNode contents : json.path("keyspaces")) {
         addDefault(contents, "chain", Chain.WHOLE);
+        addDefault(contents, "replicas", List.of());
         addDefaults(contents.path("keyspace"));
       }
       Manifest manifest = json.isObject() ? JSON.treeToValue(json, Manifest.class) : null;

@@ -27,6 +27,7 @@ import java.util.zip.GZIPOutputStream;
  * {"key":"a","value":"1","etag":"\"7\""}
  * {"key64":"_w","value64":"AAE","etag":"\"8\"","expiresAtMillis":1798250000000}
  * {"key":"only an increment has these","deleted":true}
+ * {"key":"of a salvaged leaderless replica","deleted":true,"etag":"\"9\""}
  * }</pre>
  */
 final class PartFormat {
@@ -54,9 +55,11 @@ final class PartFormat {
         json.writeBooleanField("deleted", true);
       } else {
         lines.member(json, "value", row.value());
+      }
+      if (row.version() != 0) {
         json.writeStringField("etag", "\"" + row.version() + "\"");
       }
-      if (row.expiresAtMillis() != StoredValue.NEVER) {
+      if (!row.isDeletion() && row.expiresAtMillis() != StoredValue.NEVER) {
         json.writeNumberField("expiresAtMillis", row.expiresAtMillis());
       }
       json.writeEndObject();
@@ -171,7 +174,7 @@ final class PartFormat {
         }
       }
       if (key != null && isDeleted) {
-        return BackupRow.deletion(key);
+        return version == 0 ? BackupRow.deletion(key) : BackupRow.deletion(key, version);
       }
       if (key == null || value == null || version == 0) {
         throw new IOException("line " + parser.currentLocation().getLineNr() + " is no row");

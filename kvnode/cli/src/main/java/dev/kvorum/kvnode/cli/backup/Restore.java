@@ -14,7 +14,6 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.ProgressPoller;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
-import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -161,15 +159,11 @@ record Restore(
   static void read(RestorePlan plan, String step, PrintStream err, BackupReader.RowSink sink)
       throws IOException, DamagedBackupException {
     RowProgress progress = new RowProgress(err, step).withBytes(plan.progress());
-    for (KeyspaceChain source : plan.needed()) {
-      Predicate<BackupRow> isTaken = plan.rowsOf(source);
-      source.read(
-          rows -> {
-            List<BackupRow> taken = rows.stream().filter(isTaken).toList();
-            sink.accept(taken);
-            progress.add(taken.size());
-          });
-    }
+    plan.read(
+        rows -> {
+          sink.accept(rows);
+          progress.add(rows.size());
+        });
   }
 
   private void checkSum(RestorePlan plan, String id, RowChecksum loaded) throws IOException {

@@ -8,11 +8,13 @@ import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -21,7 +23,8 @@ import java.util.stream.Collectors;
 /**
  * Says from which backup each hash of a keyspace is restored. One cut has all of them. Among
  * salvaged disks, each shard comes from the log with the highest last term, and then the highest
- * index: as in an election, that one has all committed entries that any of them has.
+ * index: as in an election, that one has all committed entries that any of them has. A leaderless
+ * keyspace has no such log, and its keys come from all disks: see {@link SalvagedKeys}.
  *
  * @param keyspace has the settings to restore
  * @param parts in the order of their hashes
@@ -95,6 +98,26 @@ record RestorePlan(
     return new RestorePlan(otherSettings, sources, parts, gaps);
   }
 
+  /** Present for a leaderless keyspace on salvaged disks. */
+  Optional<SalvagedKeys> salvagedKeys() {
+    return keyspace.isLeaderless() && sources.getFirst().manifest().isSalvage()
+        ? Optional.of(new SalvagedKeys(sources))
+        : Optional.empty();
+  }
+
+  /** Gives each key that is restored once. */
+  void read(BackupReader.RowSink sink) throws IOException, DamagedBackupException {
+    Optional<SalvagedKeys> keys = salvagedKeys();
+    if (keys.isPresent()) {
+      keys.get().read(sink);
+      return;
+    }
+    for (KeyspaceChain source : needed()) {
+      Predicate<BackupRow> isTaken = rowsOf(source);
+      source.read(rows -> sink.accept(rows.stream().filter(isTaken).toList()));
+    }
+  }
+
   List<String> ids() {
     return sources.stream().map(source -> source.manifest().id()).toList();
   }
@@ -124,6 +147,10 @@ record RestorePlan(
 
   /** Whether a backup of the same cluster has later writes of some hashes than this plan. */
   boolean isBehind(CutKeyspace other) {
+    Optional<Long> highest = salvagedKeys().map(SalvagedKeys::highestVersion);
+    if (highest.isPresent()) { // a backup has one version for all shards of a leaderless keyspace
+      return other.shards().stream().anyMatch(shard -> shard.version() > highest.get());
+    }
     return parts.stream()
         .map(Part::shard)
         .anyMatch(
@@ -133,8 +160,11 @@ record RestorePlan(
                     .anyMatch(shard -> shard.version() > own.version()));
   }
 
-  /** The sources that have a part. */
+  /** The sources that are read. */
   List<KeyspaceChain> needed() {
+    if (salvagedKeys().isPresent()) {
+      return sources;
+    }
     return sources.stream()
         .filter(source -> parts.stream().anyMatch(part -> part.source() == source))
         .toList();
@@ -155,6 +185,10 @@ record RestorePlan(
 
   /** A line for each salvaged shard. */
   List<String> describeSalvage() {
+    return salvagedKeys().map(SalvagedKeys::describe).orElseGet(this::describeParts);
+  }
+
+  private List<String> describeParts() {
     return parts.stream()
         .filter(part -> part.source().manifest().isSalvage())
         .map(part -> part.source().manifest().id() + ": " + describe(part.shard()))
@@ -182,7 +216,7 @@ record RestorePlan(
         share);
   }
 
-  private static String describe(HashRange range) {
+  static String describe(HashRange range) {
     return "%08x-%08x".formatted(range.from(), range.to() - 1);
   }
 }

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.backup;
 
 import dev.kvorum.client.admin.RestoreInfo;
+import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import java.io.IOException;
@@ -8,7 +9,10 @@ import java.io.PrintStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -31,9 +35,10 @@ record RestorePlanner(
 
   /**
    * @param ownCluster gives the id of the cluster that is being restored
-   * @param leftOut gets each keyspace that the cluster had, and that no point has
+   * @param leftOut gets the name of each keyspace that the cluster had and that isn't restored, and
+   *     the reason
    */
-  List<RestorePlan> plans(Supplier<String> ownCluster, Consumer<String> leftOut)
+  List<RestorePlan> plans(Supplier<String> ownCluster, BiConsumer<String, String> leftOut)
       throws IOException, DamagedBackupException {
     var finder = new PointChoice(catalog, warn);
     if (choice.before().isPresent()) {
@@ -42,7 +47,7 @@ record RestorePlanner(
     List<KeyspaceSources> named = choice.ids().stream().map(finder::named).toList();
     return named.size() == 1 && !named.getFirst().chosen().matches(Manifest::isSalvage)
         ? ofPoint(named.getFirst(), leftOut)
-        : ofDisks(named.stream().map(KeyspaceSources::chosen).toList());
+        : ofDisks(named.stream().map(KeyspaceSources::chosen).toList(), leftOut);
   }
 
   /** The keyspaces of those backups of a completed restore that are still there. */
@@ -78,7 +83,7 @@ record RestorePlanner(
     return choice.keyspace().isEmpty();
   }
 
-  private List<RestorePlan> ofPoint(KeyspaceSources points, Consumer<String> leftOut)
+  private List<RestorePlan> ofPoint(KeyspaceSources points, BiConsumer<String, String> leftOut)
       throws IOException, DamagedBackupException {
     if (!points.takesEarlier()) {
       open(points.chosen());
@@ -90,9 +95,12 @@ record RestorePlanner(
       }
     }
     List<RestorePlan> plans = new ArrayList<>();
+    Map<String, String> missing = new TreeMap<>();
     for (KeyspaceChain chain :
         isAll()
-            ? points.chains(leftOut)
+            ? points.chains(
+                name ->
+                    missing.put(name, "no point has it, back to the last backup of all keyspaces"))
             : List.of(points.requireChainOf(choice.keyspace().get()))) {
       if (points.takesEarlier()) {
         err.println(
@@ -100,10 +108,33 @@ record RestorePlanner(
       }
       plans.add(RestorePlan.of(List.of(chain.hasIncrements() ? chain.checked(err) : chain)));
     }
+    addLeftOut(List.of(points.chosen()), plans, missing);
+    missing.forEach(leftOut);
     return plans;
   }
 
-  private List<RestorePlan> ofDisks(List<RestorePoint> backups) throws DamagedBackupException {
+  /** Adds the keyspaces that the backups have left out themselves, and that no plan has. */
+  private void addLeftOut(
+      List<RestorePoint> backups, List<RestorePlan> plans, Map<String, String> missing) {
+    if (!isAll()) {
+      return;
+    }
+    for (RestorePoint backup : backups) {
+      for (Cut.LeftOut each : backup.manifest().leftOut()) {
+        String why = "%s lacks it (%s)".formatted(backup.name().describe(), each.reason());
+        if (plans.stream().noneMatch(plan -> plan.keyspace().name().equals(each.name()))) {
+          missing.putIfAbsent(each.name(), why);
+        } else if (backup.manifest().isSalvage() && each.reason().equals("leaderless")) {
+          warn.accept(
+              "backup %s lacks keyspace %s, as an earlier kv has made it: salvage its disk again"
+                  .formatted(backup.id(), each.name()));
+        }
+      }
+    }
+  }
+
+  private List<RestorePlan> ofDisks(List<RestorePoint> backups, BiConsumer<String, String> leftOut)
+      throws IOException, DamagedBackupException {
     for (RestorePoint backup : backups) {
       open(backup);
     }
@@ -127,6 +158,13 @@ record RestorePlanner(
     for (String name : choice.keyspace().map(List::of).orElseGet(() -> keyspaceNames(backups))) {
       plans.add(plan(name, backups));
     }
+    for (SalvagedKeys keys :
+        plans.stream().flatMap(plan -> plan.salvagedKeys().stream()).toList()) {
+      keys.check(warn, err);
+    }
+    Map<String, String> missing = new TreeMap<>();
+    addLeftOut(backups, plans, missing);
+    missing.forEach(leftOut);
     return plans;
   }
 
@@ -166,6 +204,10 @@ record RestorePlanner(
           gapExitCode.get(),
           "no backup has " + plan.describeGaps() + (isAll() ? " of keyspace " + name : ""),
           "Salvage more disks and name all ids, or restore the other keys with --incomplete.");
+    }
+    if (!plan.gaps().isEmpty()) {
+      warn.accept(
+          "keyspace %s lacks shards: no backup has %s".formatted(name, plan.describeGaps()));
     }
     return plan;
   }

@@ -48,10 +48,8 @@ final class RestoreReport {
     keyspaces.add(json(result));
   }
 
-  void leftOut(String keyspace) {
-    println(
-        "keyspace %s is left out: no point has it, back to the last backup of all keyspaces"
-            .formatted(keyspace));
+  void leftOut(String keyspace, String why) {
+    println("keyspace %s is left out: %s".formatted(keyspace, why));
     remarks.withArrayProperty("leftOut").add(keyspace);
   }
 

@@ -165,6 +165,9 @@ record RestoreSequence(
   }
 
   private void verify(RestorePlan plan) throws IOException, DamagedBackupException {
+    if (plan.salvagedKeys().isPresent()) {
+      return; // its files were read to find the keys in doubt
+    }
     for (KeyspaceChain source : plan.needed()) {
       if (!source.hasIncrements()) { // the others were read to count their keys
         var _ = source.checked(err);

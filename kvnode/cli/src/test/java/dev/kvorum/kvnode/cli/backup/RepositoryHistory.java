@@ -417,7 +417,7 @@ final class RepositoryHistory implements AutoCloseable {
     try {
       var planner =
           new RestorePlanner(repository().catalog(), choice, Optional.empty(), err::println, err);
-      List<RestorePlan> plans = planner.plans(() -> near.cluster.id, _ -> {});
+      List<RestorePlan> plans = planner.plans(() -> near.cluster.id, (_, _) -> {});
       for (RestorePlan plan : plans) {
         plan.sources()
             .getFirst()

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Reads a leaderless replica's engine, on any thread. An answer belongs to one epoch: the machine
@@ -111,6 +112,26 @@ public final class RegisterReader {
       }
     }
     return new RegisterPage(range, rows);
+  }
+
+  /**
+   * Gives the rows of a range in key order, also forgotten deletions that are not removed yet.
+   *
+   * @param goesOn takes a row, and says whether it wants another one
+   * @return false if the range has ended first
+   */
+  public boolean readStored(KeyRange range, Predicate<RegisterPage.Row> goesOn) {
+    try (View view = machine.engine().view();
+        Cursor pairs = view.scan(EngineKeys.data(range), Direction.FORWARD)) {
+      while (pairs.hasNext()) {
+        KeyValue pair = pairs.next();
+        byte[] key = EngineKeys.userKeyOf(pair.key());
+        if (!goesOn.test(new RegisterPage.Row(key, RegisterValue.decode(pair.value())))) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /** The first keys of a range whose deletions are forgotten, and can be removed. */

@@ -55,16 +55,22 @@ public final class ReplicaPager {
       more = reader.readStored(left, row -> add(row, rows) < bytesMax);
     } catch (EngineException e) {
       e.throwUnlessDamage();
-      condition = Condition.DAMAGED;
-      report.accept(
-          "shard %d: its replica is saved only up to the damage: %s"
-              .formatted(state.shard(), e.getMessage()));
+      endAtDamage(e);
+    } catch (IllegalArgumentException e) { // LMDB has no checksums, so it may give any bytes
+      endAtDamage(e);
     }
     if (more) {
       left = new KeyRange(KeyRange.successor(rows.getLast().key()), left.end());
     }
     sum = sum.plus(RowChecksum.of(rows));
     return new RowPage(rows, sum, more);
+  }
+
+  private void endAtDamage(RuntimeException damage) {
+    condition = Condition.DAMAGED;
+    report.accept(
+        "shard %d: its replica is saved only up to the damage: %s"
+            .formatted(state.shard(), damage.getMessage()));
   }
 
   /** Returns the bytes of the page so far. */

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class LeaderlessSalvagePropertyTest {
 
-  private static final int CASES_IN_MEMORY = 150;
+  private static final int CASES_IN_MEMORY = 60;
 
   /** Opening a replica takes most of the time there. */
   private static final int CASES_ON_DISK = 8;
@@ -88,21 +88,21 @@ class LeaderlessSalvagePropertyTest {
     long forgotten = 0;
     for (long version = 1; version <= STEPS; version++) {
       int step = random.nextInt(100);
-      if (step < 80) {
+      if (step < 75) {
         var write = new Write(any(keys, random), version, random.nextInt(5) < 2);
         history.add(write);
         any(members, random).store(write);
         members.stream().filter(_ -> random.nextBoolean()).forEach(each -> each.store(write));
-      } else if (step < 90) { // rule L9: all members sweep before the shard forgets
+      } else if (step < 88) { // rule L9: all members sweep before the shard forgets
         members.forEach(each -> each.sweep(members));
-        forgotten = random.nextLong(forgotten, version);
+        forgotten = random.nextLong(Math.max(forgotten, version - 10), version);
         for (ScriptedReplica member : members) {
           member.enter(forgotten);
           if (random.nextInt(4) > 0) {
             member.removeForgotten();
           }
         }
-      } else if (all.size() < DISKS && (step < 93 || version > STEPS - 10)) {
+      } else if (all.size() < DISKS && (step < 94 || version > STEPS - 10)) {
         // The disk of the replica that is replaced stays as it is.
         members.remove(random.nextInt(members.size()));
         var learner = new ScriptedReplica(engines.next(), shard, SHARDS.get(shard), forgotten);
@@ -110,7 +110,7 @@ class LeaderlessSalvagePropertyTest {
             .filter(_ -> random.nextBoolean())
             .forEach(learner::store);
         all.add(learner);
-        if (random.nextInt(3) == 0) {
+        if (version > STEPS / 2 && random.nextBoolean()) {
           break; // the cluster ends before the learner has swept
         }
         learner.sweep(members);

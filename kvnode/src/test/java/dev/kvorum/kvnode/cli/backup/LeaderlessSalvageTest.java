@@ -52,7 +52,7 @@ class LeaderlessSalvageTest {
   @Test
   void aShardWithOnlyADamagedReplicaIsMissing() throws Exception {
     ScriptedReplica damaged = replica(1, 0, put("a", 5), put("b", 6));
-    damaged.damageFrom("b");
+    damaged.garble("b");
     String id = disk(damaged);
     var refusal = assertThrows(CommandFailedException.class, () -> restore(id));
     assertTrue(refusal.getMessage().startsWith("no backup has the hashes 00000000-ffffffff"));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.kvorum.kvnode.backup.ReplicaPager;
 import dev.kvorum.kvnode.backup.SalvagedReplica.Condition;
+import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.DelegatingEngine;
 import dev.kvorum.kvnode.engine.Direction;
@@ -101,6 +102,12 @@ final class ScriptedReplica implements AutoCloseable {
   /** Has no effect if the replica has no row from this key on. */
   void damageFrom(String key) {
     damagedKey = Optional.ofNullable(rows.ceilingKey(key));
+  }
+
+  /** Gives the key bytes that are no value, and that the engine reads without an error. */
+  void garble(String key) {
+    byte[] row = EngineKeys.data(key.getBytes(UTF_8));
+    machine.engine().apply(new Batch(++index).put(row, new byte[] {99}));
   }
 
   void damageLog() {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.cli.Typed;
+import dev.kvorum.kvnode.log.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -171,6 +172,42 @@ class BackupProcessTest {
           "--in",
           backups(),
           "--replace");
+      String plan = "backup plan %s --in %s".formatted(said.split(" ", -1)[1], backups());
+      String accepting = " --ignore-newer-backup --without-keyspace=gone~1";
+      assertFails(cluster, 8, "add" + accepting, plan.split(" "));
+      assertFails(
+          cluster,
+          8,
+          "add --without-keyspace=gone~1",
+          (plan + " --ignore-newer-backup --without-keyspace=other").split(" "));
+      assertEquals(
+          "a restore would have the keyspaces default\n",
+          kv(cluster, (plan + accepting).split(" ")));
+    }
+  }
+
+  @Test
+  void aSalvageSkipsOnlyADiskThatNeverHadData() throws Exception {
+    Path never = Files.createDirectory(folder.resolve("never"));
+    DataDirectory.open(never).close();
+    Path blank = Files.createDirectory(folder.resolve("blank"));
+    try (var cluster = start("old", 1)) {
+      cluster.killAll();
+      for (Path empty : List.of(never, blank, folder.resolve("missing"))) {
+        assertFails(cluster, 3, "can't be salvaged", salvage(empty));
+        assertEquals(
+            "{\"state\":\"empty\"}\n", kv(cluster, salvage(empty, "--skip-empty", "--json")));
+      }
+      Path link = Files.createSymbolicLink(folder.resolve("link"), folder.resolve("unmounted"));
+      assertFails(cluster, 3, "can't be salvaged", salvage(link, "--skip-empty"));
+      Files.delete(link);
+      Path data = cluster.data(0);
+      try (var maps = Files.newDirectoryStream(data, "map*.json")) {
+        for (Path map : maps) {
+          Files.delete(map);
+        }
+      }
+      assertFails(cluster, 3, "the map of that cluster is lost", salvage(data, "--skip-empty"));
     }
   }
 
@@ -190,6 +227,9 @@ class BackupProcessTest {
           list);
       String json = kv(cluster, ("backup list --json --in " + backups()).split(" "));
       assertTrue(json.contains("\"incomplete\":[\"thin\"]"), json);
+      String plan = "backup plan " + id + " --in " + backups();
+      assertFails(cluster, 8, "add --incomplete", plan.split(" "));
+      kv(cluster, (plan + " --incomplete").split(" "));
       String restore = "backup restore " + id + " --in " + backups() + " --keyspace thin";
       assertFails(cluster, 3, "no backup has the hashes", restore.split(" "));
       String recorded = restore + " --record drill";
@@ -198,17 +238,12 @@ class BackupProcessTest {
     }
   }
 
-  private String[] salvage(Path data) {
-    return new String[] {
-      "backup",
-      "salvage",
-      "--data",
-      data.toString(),
-      "--scratch",
-      folder.resolve("scratch").toString(),
-      "--to",
-      backups()
-    };
+  private String[] salvage(Path data, String... options) {
+    String scratch = "--scratch=" + folder.resolve("scratch");
+    return Stream.concat(
+            Stream.of("backup", "salvage", "--data=" + data, scratch, "--to=" + backups()),
+            Stream.of(options))
+        .toArray(String[]::new);
   }
 
   private ProcessCluster start(String name, int nodes) throws IOException {

@@ -37,6 +37,7 @@ class HelpTest {
         "backup cat",
         "backup restore",
         "backup salvage",
+        "backup plan",
         "status",
         "console",
         "nodes",

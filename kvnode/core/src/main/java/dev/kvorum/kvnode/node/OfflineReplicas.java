@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.kvnode.backup.EmptyDiskException;
 import dev.kvorum.kvnode.backup.ReplicaPager;
 import dev.kvorum.kvnode.backup.SalvagedReplica.Condition;
 import dev.kvorum.kvnode.engine.Engine;
@@ -97,10 +98,7 @@ final class OfflineReplicas implements AutoCloseable {
 
   OfflineReplicas(Path data, Consumer<String> report) throws IOException {
     directory = DataDirectory.open(data);
-    map.update(
-        new ClusterMapCache(directory.disk())
-            .read()
-            .orElseThrow(() -> new IOException("its node has never belonged to a cluster")));
+    map.update(new ClusterMapCache(directory.disk()).read().orElseThrow(this::withoutMap));
     map.saved(state());
     directory.home().checkLogExists(directory.disk());
     engines = new Engines(data, CACHE_BYTES, CACHE_BYTES, threads);
@@ -146,6 +144,13 @@ final class OfflineReplicas implements AutoCloseable {
         });
     threads.start("wal", walWriter);
     threads.startAll("replicas", scheduler.tasks());
+  }
+
+  private IOException withoutMap() {
+    return directory.home().identity().clusterId().isEmpty()
+        ? new EmptyDiskException()
+        : new IOException(
+            "its node has belonged to a cluster, and the map of that cluster is lost");
   }
 
   private long indexInEngine(RecoveredReplica log) {

@@ -75,9 +75,11 @@ public final class SalvagedDisk implements CutSource {
           DataDirectoryCopy.make(data, scratch, name -> name.startsWith(NodeDisk.REMOVED_PREFIX));
       try {
         long stoppedMillis = stoppedMillis(data);
-        report.accept(
-            "applying its log, which was last written at "
-                + Instant.ofEpochMilli(stoppedMillis).truncatedTo(ChronoUnit.SECONDS));
+        if (stoppedMillis > 0) {
+          report.accept(
+              "applying its log, which was last written at "
+                  + Instant.ofEpochMilli(stoppedMillis).truncatedTo(ChronoUnit.SECONDS));
+        }
         return new SalvagedDisk(copy, stoppedMillis, report);
       } catch (IOException | RuntimeException e) {
         Directories.delete(copy);
@@ -121,9 +123,12 @@ public final class SalvagedDisk implements CutSource {
             selection.leftOut());
   }
 
-  /** When the node last wrote to its log, by the wall clock. */
+  /** When the node last wrote to its log, by the wall clock; 0 if it has no log. */
   private static long stoppedMillis(Path data) throws IOException {
     long newest = 0;
+    if (Files.notExists(data.resolve("wal"))) {
+      return newest;
+    }
     try (DirectoryStream<Path> segments = Files.newDirectoryStream(data.resolve("wal"), "*.seg")) {
       for (Path segment : segments) {
         newest = Math.max(newest, Files.getLastModifiedTime(segment).toMillis());

@@ -48,7 +48,8 @@ public final class Backup implements Runnable, ErrorListener {
         .addSubcommand(new BackupVerify(commandEnvironment, node.version()))
         .addSubcommand(new BackupCat(commandEnvironment))
         .addSubcommand(new BackupRestore(commandEnvironment))
-        .addSubcommand(new BackupSalvage(commandEnvironment, node));
+        .addSubcommand(new BackupSalvage(commandEnvironment, node))
+        .addSubcommand(new BackupPlan(commandEnvironment));
   }
 
   @Override

@@ -59,7 +59,8 @@ record BackupRepository(
     } catch (DamagedBackupException e) {
       throw e.asFailure();
     } catch (IOException | UncheckedIOException e) {
-      throw BackupFailures.failed(url + ": " + BackupFailures.describe(e), "");
+      String cause = BackupFailures.describe(e);
+      throw BackupFailures.failed(cause.startsWith(url) ? cause : url + ": " + cause, "");
     }
   }
 

@@ -1,7 +1,9 @@
 package dev.kvorum.kvnode.cli.backup;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutSource;
+import dev.kvorum.kvnode.backup.EmptyDiskException;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.FolderArguments;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
@@ -9,7 +11,11 @@ import dev.kvorum.kvnode.cli.shell.NodeProgram;
 import dev.kvorum.kvnode.cli.shell.Output;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,6 +52,12 @@ final class BackupSalvage implements Callable<Integer> {
       description = "A folder with room for a copy of it, which is deleted at the end.")
   private String scratch;
 
+  @Option(
+      names = "--skip-empty",
+      description =
+          "Succeed without a backup if DIR is missing or empty, or its node has never joined a cluster.")
+  private boolean skipsEmpty;
+
   @Mixin private BackupLocation.To location;
   @Mixin private Output output;
   @Mixin private HelpOption help;
@@ -64,13 +76,19 @@ final class BackupSalvage implements Callable<Integer> {
     PrintStream err = commandEnvironment.err();
     var paths = new FolderArguments(commandEnvironment);
     repository.probe();
+    Path folder = paths.resolve("--data", data);
     CutSource disk;
     try {
-      disk =
-          node.salvager()
-              .open(
-                  paths.resolve("--data", data), paths.resolve("--scratch", scratch), err::println);
+      if (skipsEmpty && hasNoFiles(folder)) {
+        printEmpty("it has no files");
+        return;
+      }
+      disk = node.salvager().open(folder, paths.resolve("--scratch", scratch), err::println);
     } catch (IOException e) {
+      if (skipsEmpty && e instanceof EmptyDiskException) {
+        printEmpty(BackupFailures.describe(e));
+        return;
+      }
       throw BackupFailures.failed(
           data + " can't be salvaged: " + BackupFailures.describe(e), "Nothing in it was changed.");
     }
@@ -95,5 +113,20 @@ final class BackupSalvage implements Callable<Integer> {
     }
     BackupSummary.printVerified(
         manifest, BackupSummary.verifiedJson(manifest), output, commandEnvironment);
+  }
+
+  /** A folder that can't be read is not empty: that throws an exception. */
+  private static boolean hasNoFiles(Path folder) throws IOException {
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries.findAny().isEmpty();
+    } catch (NoSuchFileException _) {
+      return !Files.isSymbolicLink(folder);
+    }
+  }
+
+  private void printEmpty(String why) {
+    ObjectNode result = Manifest.JSON.createObjectNode().put("state", "empty");
+    TerminationMessage.write(commandEnvironment, result);
+    commandEnvironment.out().println(output.isJson() ? result : data + " is empty: " + why);
   }
 }

@@ -212,20 +212,26 @@ record RestorePlanner(
     return plan;
   }
 
-  /** A salvage has the date of its run, but its node may have been down for days before. */
-  private void compareWithNewestCut(RestorePlan plan) {
+  /**
+   * The last regular backup, if it has writes that the salvaged disks lack. A salvage has the date
+   * of its run, but its node may have been down for days before.
+   */
+  Optional<Manifest> newerBackup(RestorePlan plan) {
     Manifest first = plan.sources().getFirst().manifest();
     if (!first.isSalvage()) {
-      return;
+      return Optional.empty();
     }
     String name = plan.keyspace().name();
-    Optional<Manifest> newer =
-        catalog
-            .backups(first.cluster())
-            .filter(each -> each.isVerified() && each.has(name) && !each.manifest().isSalvage())
-            .map(RestorePoint::manifest)
-            .findFirst()
-            .filter(cut -> plan.isBehind(cut.contents(name).keyspace()));
+    return catalog
+        .backups(first.cluster())
+        .filter(each -> each.isVerified() && each.has(name) && !each.manifest().isSalvage())
+        .map(RestorePoint::manifest)
+        .findFirst()
+        .filter(cut -> plan.isBehind(cut.contents(name).keyspace()));
+  }
+
+  private void compareWithNewestCut(RestorePlan plan) {
+    Optional<Manifest> newer = newerBackup(plan);
     if (newer.isEmpty()) {
       return;
     }
@@ -235,7 +241,7 @@ record RestorePlanner(
       throw CommandFailedException.usage(
           warning,
           "In place of 'latest' name %s, or %s for the salvaged disk."
-              .formatted(newer.get().id(), first.id()));
+              .formatted(newer.get().id(), plan.ids().getFirst()));
     }
     warn.accept(warning);
   }

@@ -1,5 +1,5 @@
 # Makes a backup from the volume of a stopped node, when the cluster has lost its majority for good:
-# docs/operate/kubernetes-quorum-loss.md. Create it once for each claim that may have data, with that claimName in the last lines. It needs
+# docs/reference/salvage-by-hand.md. Create it once for each claim that may have data, with that claimName in the last lines. It needs
 # the Secret of 40-cluster-with-backups.yaml, or the serviceAccountName of your backups.
 apiVersion: batch/v1
 kind: Job

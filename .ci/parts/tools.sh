@@ -17,7 +17,7 @@ missing_for() {
     browser) .ci/browser there || echo 'chromium and chromedriver' ;;
     k3s) .ci/k3s there || echo 'Docker' ;;
     live) .ci/kubernetes there || .ci/k3s there || echo "Docker, or a Kubernetes as '.ci/kubernetes --help' describes" ;;
-    e2e-backup | e2e-restore) has_kubernetes_with E2E_HOST || echo "a Kubernetes, and E2E_HOST as '.ci/e2e --help' describes" ;;
+    e2e-backup | e2e-restore | e2e-salvage) has_kubernetes_with E2E_HOST || echo "a Kubernetes, and E2E_HOST as '.ci/e2e --help' describes" ;;
     e2e-machines | e2e-zones) has_kubernetes_with E2E_FAULTS || echo "a Kubernetes, and E2E_FAULTS as '.ci/e2e --help' describes" ;;
     on-kubernetes | e2e-*) .ci/kubernetes there || echo "a Kubernetes as '.ci/kubernetes --help' describes" ;;
   esac

@@ -31,25 +31,20 @@ Examples:
 USAGE
 }
 
-default_image=docker.io/kvorum/backup:0.7.0
 listing_seconds_max=600
 listing_pod='' may_lack_pod=''
 
 backup() {
-  local url='' claim='' secret='' ca='' account='' image='' pull_policy=''
-  local context='' pull_secrets='' tolerations='' node_selector='' affinity='' variables='' # as JSON
-  local requests=cpu=100m,memory=256Mi limits=memory=512Mi flags=''
+  local flags=''
   if [ "$(operand 0)" = restore ]; then restore_prefix; return; fi
   if has -h --help; then backup_usage; return; fi
   refuse_all_but_list
   refuse_operands_after 1
-  if take --in; then url=$value; fi
-  if take --claim; then check_name --claim "$value"; claim=$value; fi
-  [ -z "$url" ] || [ -z "$claim" ] || fail 2 '--in and --claim exclude each other'
-  case $url in '' | s3://?*) ;; *) fail 2 "a pod can't read $url" "--in takes s3://bucket/prefix. For a volume use --claim, and for a folder of this machine 'kv backup list'." ;; esac
+  take_target --in
   begin
-  if [ -z "$url$claim" ]; then read_target; fi
+  if [ -z "$url$claim" ]; then require_target; fi
   if [ -n "$cluster" ]; then read_pod_settings; fi
+  take_store_options
   take_pod_options
   take_list_options
   list_in_pod
@@ -59,57 +54,19 @@ refuse_all_but_list() {
   case $(operand 0) in
     list) ! has --key-file || fail 2 "a pod can't read --key-file" 'Put the key into a Secret as KV_BACKUP_KEY, and name that with --secret.' ;;
     create) fail 2 'a backup is made by a Job' 'Set spec.backup, and run: kubectl create job NAME --from=cronjob/CLUSTER-backup' ;;
-    salvage) fail 2 'a volume is salvaged by a Job' \
-      'If only some shards are lost, follow docs/operate/lost-shards.md' \
-      'The Job and its steps, also for the loss of most volumes, are in docs/operate/kubernetes-quorum-loss.md#save-the-data' ;;
-    cat | verify) fail 2 "the plugin has no 'backup $(operand 0)'" "Use 'kv backup $(operand 0)' on this machine: it needs no cluster." ;;
+    salvage) fail 2 "the plugin has no 'backup salvage'" \
+      "If most volumes are lost, 'kubectl kv salvage' saves the others: docs/operate/kubernetes-quorum-loss.md" \
+      'If only some shards are lost, follow docs/operate/lost-shards.md' ;;
+    cat | verify | plan) fail 2 "the plugin has no 'backup $(operand 0)'" "Use 'kv backup $(operand 0)' on this machine: it needs no cluster." ;;
     *) fail 2 "the plugin has only 'backup list' and 'backup restore'" "'kubectl kv backup --help' says more." ;;
   esac
 }
 
-read_target() {
-  local fields at=.spec.backup.target advice='Name the place of the backups: --in s3://bucket/prefix --secret NAME, or --claim NAME'
+require_target() {
+  local advice='Name the place of the backups: --in s3://bucket/prefix --secret NAME, or --claim NAME'
   find_cluster "$advice"
-  fields=$("${kubectl[@]}" get kvclusters.kvorum.dev "$cluster" \
-    -o "jsonpath={$at.claimName}|{$at.secretName}|{$at.caConfigMap}|{$at.serviceAccountName}|{$at.url}") ||
-    fail 3 "the KVCluster $cluster can't be read" "$advice"
-  IFS='|' read -r claim secret ca account url <<<"$fields"
+  read_target "$advice"
   [ -n "$url$claim" ] || fail 2 "$cluster has no spec.backup" "$advice"
-}
-
-# The CronJob has what the operator made of spec.pod and spec.imageRegistry. Only some of its variables are for the store.
-read_pod_settings() {
-  local at=.spec.jobTemplate.spec.template.spec field template='' name prefix=${cluster:0:45}
-  for field in 'containers[0].'{image,imagePullPolicy,resources.requests,resources.limits} securityContext imagePullSecrets tolerations \
-    nodeSelector affinity; do
-    template+="{$at.$field}{\"\\n\"}"
-  done
-  variables=$("${kubectl[@]}" get kvclusters.kvorum.dev "$cluster" -o 'jsonpath={.spec.pod.env}') ||
-    fail 3 "the KVCluster $cluster can't be read" 'For a lost cluster, leave --cluster out.'
-  "${kubectl[@]}" get cronjob "${prefix%-}-backup" --ignore-not-found -o "jsonpath=$template" >"$work/settings"
-  [ -s "$work/settings" ] || return 0
-  for name in image pull_policy requests limits context pull_secrets tolerations node_selector affinity; do
-    IFS= read -r "${name?}"
-  done <"$work/settings"
-  requests=$(tr -d '{}"' <<<"${requests//:/=}") limits=$(tr -d '{}"' <<<"${limits//:/=}")
-}
-
-take_pod_options() {
-  if take --secret; then check_name --secret "$value"; secret=$value; fi
-  if take --ca-config-map; then check_name --ca-config-map "$value"; ca=$value; fi
-  if take --service-account; then check_name --service-account "$value"; account=$value; fi
-  if take --pull-secret; then check_name --pull-secret "$value"; pull_secrets="[{name: $(quoted "$value")}]"; fi
-  if take --image; then image=$value; fi
-  if take --requests; then check_resources --requests "$value"; requests+=,$value; fi
-  if take --limits; then check_resources --limits "$value"; limits+=,$value; fi
-  if take --run-as || [ -z "$context" ]; then
-    case ${value:=65532} in
-      platform) context= ;;
-      0* | *[!0-9]*) fail 2 "--run-as can't be $value" 'It is a number above 0, or "platform".' ;;
-      *) context="runAsUser: $value, runAsGroup: $value, " ;;
-    esac
-    context="{${context}runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}"
-  fi
 }
 
 take_list_options() {
@@ -123,12 +80,6 @@ take_list_options() {
   refuse_words_except list --json --increments --latest
 }
 
-check_resources() {
-  local pair='[a-z][a-zA-Z0-9./-]*=[0-9.][0-9.a-zA-Z]*'
-  local list="^$pair(,$pair)*\$"
-  [[ $2 =~ $list ]] || fail 2 "$1 can't be '$2'" "Write it as in $1 cpu=500m,memory=512Mi"
-}
-
 list_in_pod() {
   local code
   if [ -n "$claim" ] && [[ $("${kubectl[@]}" get persistentvolumeclaim "$claim" 2>&1) == *'(NotFound)'* ]]; then
@@ -137,7 +88,7 @@ list_in_pod() {
   create_listing_pod
   await_listing
   "${kubectl[@]}" logs "$listing_pod" -c backup || fail 3 "the list can't be read from the pod's log"
-  "${kubectl[@]}" get pod "$listing_pod" -o "jsonpath={$listing_state.terminated.message}" >&2
+  "${kubectl[@]}" get pod "$listing_pod" -o "jsonpath={$container_state.terminated.message}" >&2
   [ "$code" -le 20 ] || fail 3 "the pod that lists backups ended with $code"
   return "$code"
 }
@@ -146,7 +97,7 @@ list_in_pod() {
 create_listing_pod() {
   local errors code problem="the pod that lists backups can't be created"
   listing_pod=kvorum-backup-list-$(od -An -N4 -tx1 /dev/urandom | tr -d ' \n')
-  errors=$(pod_manifest | "${kubectl[@]}" create -f - 2>&1 >/dev/null)
+  errors=$(listing_manifest | "${kubectl[@]}" create -f - 2>&1 >/dev/null)
   code=$?
   if [ -n "$errors" ]; then printf '%s\n' "$errors" >&2; fi
   case $code:$errors in
@@ -166,14 +117,12 @@ create_listing_pod() {
   esac
 }
 
-listing_state='.status.containerStatuses[?(@.name=="backup")].state'
-
 # Sets $code.
 await_listing() {
   local fields phase reason message since=$SECONDS is_noted=''
   while true; do
     fields=$("${kubectl[@]}" get pod "$listing_pod" \
-      -o "jsonpath={$listing_state.terminated.exitCode}|{.status.phase}|{$listing_state.waiting.reason}|{$listing_state.waiting.message}") ||
+      -o "jsonpath={$container_state.terminated.exitCode}|{.status.phase}|{$container_state.waiting.reason}|{$container_state.waiting.message}") ||
       fail 3 "the pod $listing_pod can't be read"
     IFS='|' read -r code phase reason message <<<"$fields"
     [ -z "$code" ] || return 0
@@ -202,20 +151,8 @@ delete_listing_pod() {
   if [ -n "$may_lack_pod" ]; then "$@" >/dev/null 2>&1; else "$@" >/dev/null; fi
 }
 
-# It meets the restricted Pod Security standard. A pod's log mixes both outputs, so errors go to its termination message.
-pod_manifest() {
-  local sources='' mounts='{name: tmp, mountPath: /tmp}' volumes='{name: tmp, emptyDir: {}}' env=${variables#[}
-  env=${env%]}
-  if [ -n "$secret" ]; then sources="{secretRef: {name: $(quoted "$secret")}}"; fi
-  if [ -n "$ca" ]; then
-    env+="${env:+, }{name: AWS_CA_BUNDLE, value: /store-ca/ca.crt}"
-    mounts+=', {name: store-ca, mountPath: /store-ca}'
-    volumes+=", {name: store-ca, configMap: {name: $(quoted "$ca"), optional: true}}"
-  fi
-  if [ -n "$claim" ]; then
-    mounts+=', {name: data, mountPath: /data, readOnly: true}'
-    volumes+=", {name: data, persistentVolumeClaim: {claimName: $(quoted "$claim"), readOnly: true}}"
-  fi
+# A pod's log mixes both outputs, so errors go to its termination message.
+listing_manifest() {
   cat <<END
 apiVersion: v1
 kind: Pod
@@ -223,40 +160,7 @@ metadata:
   name: $listing_pod
   labels: {app.kubernetes.io/name: kvorum-backup-list}
 spec:
-  restartPolicy: Never
   activeDeadlineSeconds: $listing_seconds_max
-  automountServiceAccountToken: false
-  enableServiceLinks: false
-  serviceAccountName: $(quoted "$account")
-  securityContext: $context
-  imagePullSecrets: ${pull_secrets:-[]}
-  tolerations: ${tolerations:-[]}
-  nodeSelector: ${node_selector:-null}
-  affinity: ${affinity:-null}
-  containers:
-  - name: backup
-    image: $(quoted "${image:-$default_image}")
-    imagePullPolicy: ${pull_policy:-IfNotPresent}
-    command: [sh, -c, 'exec kv "\$@" 2>/dev/termination-log', kv]
-    args: [backup, list, --in, $(quoted "${url:-/data/backups}")$flags]
-    env: [$env]
-    envFrom: [$sources]
-    resources: {requests: {$(quantities "$requests")}, limits: {$(quantities "$limits")}}
-    securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
-    volumeMounts: [$mounts]
-  volumes: [$volumes]
+$(pod_spec read 'exec kv "$@" 2>/dev/termination-log' "backup, list, --in, $(target_place)$flags")
 END
 }
-
-# quantities NAME=QUANTITY,...: as members of a map of YAML. The last of each name counts.
-quantities() {
-  local pair rest=$1, members=''
-  while [ -n "$rest" ]; do
-    pair=${rest%%,*} rest=${rest#*,}
-    if [ -n "$pair" ] && [[ ,$rest != *",${pair%%=*}="* ]]; then members+="${members:+, }${pair%%=*}: '${pair#*=}'"; fi
-  done
-  printf %s "$members"
-}
-
-# As a string of YAML, on one line.
-quoted() { printf "'%s'" "$(printf '%s\n' "$1" | sed "s/'/''/g" | tr -d '\r\n')"; }

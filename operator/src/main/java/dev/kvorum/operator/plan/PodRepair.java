@@ -143,8 +143,12 @@ final class PodRepair {
         ? Optional.of(
             new Step.Refuse(
                 Reason.QUORUM_LOST,
-                "%d of %d nodes have empty disks, although the cluster was formed. The empty claims are %s. Delete no volume. If you can, restore the lost volumes; otherwise follow docs/operate/kubernetes-quorum-loss.md, and salvage every other claim that can be mounted, also if its pod doesn't run"
-                    .formatted(emptyClaims.size(), nodes, String.join(", ", emptyClaims))))
+                "%d of %d nodes have empty disks, although the cluster was formed. The empty claims are %s. Delete no volume. If you can, restore the lost volumes; otherwise save every other claim with kubectl kv salvage --cluster %s, as docs/operate/kubernetes-quorum-loss.md describes"
+                    .formatted(
+                        emptyClaims.size(),
+                        nodes,
+                        String.join(", ", emptyClaims),
+                        desiredState.name())))
         : Optional.empty();
   }
 

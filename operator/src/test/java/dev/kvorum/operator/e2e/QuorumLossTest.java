@@ -1,200 +1,177 @@
 package dev.kvorum.operator.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.chaos.admin.ClusterCredentials;
 import dev.kvorum.operator.ManualPage;
-import dev.kvorum.operator.Time;
-import dev.kvorum.operator.api.KVClusterStatus.ShardView;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three of five volumes are lost, and somebody pastes the manual's recipe while clients go on. */
+/**
+ * Somebody recovers from a lost quorum with {@code kubectl kv salvage}, and does what it prints.
+ */
 @OnKubernetes
 @Tag("backup")
 class QuorumLossTest {
-  private static final ManualPage PAGE = new ManualPage("docs/operate/kubernetes-quorum-loss.md");
-  private static final String JOB = "manifests/43-salvage-job.yaml";
-  private static final Pattern VERIFIED = Pattern.compile("backup (\\S+) is verified");
+  private static final String GUIDE =
+      new ManualPage("docs/operate/kubernetes-quorum-loss.md")
+          .blocks("Save the data", "sh")
+          .getFirst();
 
-  /** A write that the lost majority has acknowledged reaches the other replica within this time. */
-  private static final Duration LAG_MAX = Duration.ofSeconds(2);
+  private static final String WITH_BUCKET =
+      "{%s, 'backup': {'suspend': true, 'image': '%s', 'target': {'url': 's3://backups/kv', 'secretName': 'kv-backup'}}}";
 
-  /** With {@code retain: Delete} only the recipe keeps the old volumes. */
-  private static final String CLUSTER =
+  /** As manifests/21-cluster-closed.yaml, which the README applies. */
+  private static final String OF_README =
+      "{'tls': {'nodes': 'Required'}, 'access': {'mode': 'Enforced'}}";
+
+  private static final String CARTS =
       """
-      {'replicas': 5, 'tls': {'nodes': 'Required'}, 'access': {'mode': 'Enforced'}, 'storage': {'retain': 'Delete'},
-       'backup': {'suspend': true, 'image': '%s', 'target': {'url': 's3://backups/kv', 'secretName': 'kv-backup'}}}
+      kubectl kv keyspaces create carts --mode=leaderless --shards=1 --replicas=5
+      kubectl kv put --keyspace carts ann apples
+      kubectl kv put --keyspace carts bob pears
+      kubectl kv delete --keyspace carts bob
       """;
 
-  private static final String KEYSPACE =
+  /** It is killed while Kubernetes deletes the old claims. */
+  private static final String KILLED_RUN =
       """
-      kubectl apply -f - <<END
-      apiVersion: kvorum.dev/v1alpha1
-      kind: KVKeyspace
-      metadata: {name: orders}
-      spec: {cluster: demo, shards: 1}
-      END
-      kubectl wait --for=condition=Ready kvkeyspace/orders --timeout=10m
-      kubectl kv put --keyspace orders 17 paid
+      set -m
+      kubectl kv salvage --yes >'%1$s' 2>&1 &
+      until kubectl get pv | grep -q 'Released .*%2$s/'; do kill -0 $! || { cat '%1$s'; exit 1; }; sleep 0.2; done
+      kill -9 -- -$!
       """;
 
   private TestCluster cluster;
   private Terminal terminal;
+  private String printed;
 
   @Test
-  void theRecipeKeepsTheNameTheSecretsAndTheAcknowledgedKeys(
-      TestCluster given, @TempDir Path scratch) throws Exception {
+  void fiveNodesLoseThreeVolumesAndTheFirstRunIsKilled(TestCluster given, @TempDir Path scratch)
+      throws Exception {
     cluster = given;
     terminal = new Terminal(cluster, scratch, Map.of());
     try (S3Server s3 = new S3Server(cluster.settings(), scratch)) {
       BackupJob.prepare(cluster, s3.variables());
-      cluster.applyAnew(CLUSTER.formatted(cluster.settings().backupImage()));
+      cluster.applyAnew(
+          WITH_BUCKET.formatted(QuorumLoss.FIVE_NODES, cluster.settings().backupImage()));
       cluster.awaitSettled();
-      terminal.paste(KEYSPACE);
-      TestUser user = TestUser.create(cluster, "app", TestUser.WRITER);
-      Map<String, String> secret = user.secret().require().getData();
-      Path token = Files.writeString(scratch.resolve("token"), user.token());
+      terminal.paste(CARTS);
+      assertStops("has a quorum");
+      var loss = new QuorumLoss(terminal);
+      List<String> oldVolumes =
+          loss.survive(
+              "3 of 5 volumes lost, a killed salvage",
+              loss::loseThreeVolumes,
+              () -> {
+                String plan = terminal.paste(GUIDE.lines().findFirst().orElseThrow());
+                assertEquals(
+                    2, plan.lines().filter(line -> line.endsWith("may have data")).count(), plan);
+                terminal.paste(
+                    KILLED_RUN.formatted(scratch.resolve("killed"), cluster.namespace()));
+                printed = terminal.paste("kubectl kv salvage --yes");
+              });
+      assertEquals("ann", cluster.kv(0, "scan", "--keyspace=carts", "--keys-only").strip());
+      pasteAdvice("patch pv|delete configmap");
+      loss.awaitDeleted(oldVolumes);
+    }
+  }
+
+  @Test
+  void theClusterOfTheReadmeLosesTwoMachinesAndHasNoBucket(TestCluster given, @TempDir Path scratch)
+      throws Exception {
+    cluster = given;
+    terminal = new Terminal(cluster, scratch, Map.of());
+    try (Machine machines = Machine.orSkip()) {
+      cluster.applyAnew(OF_README);
       cluster.awaitSettled();
-      String oldId = cluster.now().getStatus().clusterId();
-      List<ShardWriter> writers =
-          ShardWriter.start(
-              cluster,
-              new ClusterCredentials(Optional.of(token), Optional.empty(), Optional.empty()));
-      Instant lossBegun;
-      Instant lossEnded;
-      List<String> oldVolumes;
+      String ofOperator = machineOf(cluster.installation().operators().getFirst());
+      List<Pod> lost =
+          cluster.pods().stream()
+              .filter(pod -> !machineOf(pod).equals(ofOperator))
+              .limit(2)
+              .toList();
+      List<String> lostMachines = lost.stream().map(QuorumLossTest::machineOf).distinct().toList();
+      assertEquals(2, lostMachines.size(), "the nodes don't run on three machines");
+      lost.forEach(this::bindVolumeToMachine);
+      var loss = new QuorumLoss(terminal);
       try {
-        ShardWriter.awaitWrites(writers);
-        Time.pass(LAG_MAX.multipliedBy(2));
-        List<Integer> left = nodesThatTogetherHaveAllShards();
-        lossBegun = Instant.now();
-        List<Integer> lost =
-            IntStream.range(0, 5).boxed().filter(node -> !left.contains(node)).toList();
-        cluster.loseVolumes(lost);
-        cluster.awaitCondition(
-            "Degraded",
-            true,
-            "empty claims are data-kv-%d, data-kv-%d, data-kv-%d.*%s"
-                .formatted(lost.get(0), lost.get(1), lost.get(2), PAGE.path()));
-        lossEnded = Instant.now();
-        oldVolumes =
-            List.of(
-                cluster
-                    .kubectl("get", "pvc", "-o", "jsonpath={.items[*].spec.volumeName}")
-                    .split(" "));
-        formAnew(salvage(left));
-        cluster.awaitSettled();
-        assertThatDeletingAgainHarmsNothing();
-        ShardWriter.awaitWrites(writers);
+        List<String> oldVolumes =
+            loss.survive(
+                "2 of 3 machines lost, no bucket",
+                () -> {
+                  machines.loseNodes(lostMachines);
+                  terminal.paste(
+                      "kubectl wait node --for=condition=Ready=Unknown --timeout=5m "
+                          + String.join(" ", lostMachines));
+                },
+                this::decideAndSalvage);
+        pasteAdvice("patch pv|delete configmap");
+        loss.awaitDeleted(oldVolumes);
       } finally {
-        for (ShardWriter writer : writers) {
-          writer.stop();
+        machines.mend();
+        for (String machine : lostMachines) {
+          terminal.paste(
+              "kubectl patch node %s -p '{\"spec\":{\"taints\":null}}'".formatted(machine));
         }
+        cluster.kubectl("wait", "--for=condition=Ready", "nodes", "--all", "--timeout=5m");
       }
+    }
+  }
 
-      int read = 0;
-      for (ShardWriter writer : writers) {
-        read += writer.assertNothingLostExcept(lossBegun.minus(LAG_MAX), lossEnded);
-      }
-      assertNotEquals(oldId, cluster.now().getStatus().clusterId());
-      assertEquals("paid", cluster.kv(0, "get", "--keyspace=orders", "17").strip());
-      cluster.kubectl(
-          "wait", "--for=condition=Ready", "kvkeyspace/orders", "kvuser/app", "--timeout=5m");
-      assertEquals(secret, user.secret().require().getData());
-      assertTrue(user.secret().require().hasOwnerReferenceFor(user.resource().require()));
-      deleteRetained(oldVolumes);
-      cluster.figure(
-          "3 of 5 volumes lost: the same token reads all %d keys that were acknowledged apart from the loss, of %d",
-          read, writers.stream().mapToInt(ShardWriter::acknowledged).sum());
+  private void decideAndSalvage() throws IOException, InterruptedException {
+    assertStops("machines that don't answer");
+    pasteAdvice("taint node");
+    assertStops("can't be mounted");
+    Matcher decision = Pattern.compile("--leave-out=\\S+").matcher(printed);
+    assertTrue(decision.find(), printed);
+    printed =
+        terminal.paste(
+            "echo demo | %s %s".formatted(GUIDE.lines().toList().getLast(), decision.group()));
+  }
+
+  private void assertStops(String reason) throws IOException, InterruptedException {
+    printed = terminal.paste("kubectl kv salvage --yes || echo \"exit code $?\"");
+    assertTrue(printed.contains(reason) && printed.contains("exit code 3"), printed);
+  }
+
+  /** Runs the commands of these kinds that the last run has printed. */
+  private void pasteAdvice(String kinds) throws IOException, InterruptedException {
+    List<String> commands =
+        printed
+            .lines()
+            .filter(Pattern.compile("^ +kubectl (%s)".formatted(kinds)).asPredicate())
+            .toList();
+    assertEquals(2, commands.size(), printed);
+    terminal.paste(String.join("\n", commands));
+  }
+
+  /** As a local disk is. The test's storage may be a folder that all machines see. */
+  private void bindVolumeToMachine(Pod pod) {
+    String volume =
+        cluster.kubectl(
+            "get",
+            "pvc",
+            "data-" + pod.getMetadata().getName(),
+            "-o",
+            "jsonpath={.spec.volumeName}");
+    if (cluster.client().persistentVolumes().withName(volume).require().getSpec().getNodeAffinity()
+        == null) {
+      String patch =
+          "spec: {nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [%s]}]}]}}}";
+      cluster.kubectl("patch", "pv", volume, "-p", patch.formatted(machineOf(pod)));
     }
   }
 
-  /** Two nodes of which neither has all shards, so that the restore needs both salvages. */
-  private List<Integer> nodesThatTogetherHaveAllShards() {
-    List<ShardView> shards = cluster.now().getStatus().shards();
-    return IntStream.range(0, 5)
-        .boxed()
-        .flatMap(first -> IntStream.range(first + 1, 5).mapToObj(second -> List.of(first, second)))
-        .filter(pair -> haveAll(pair, shards))
-        .filter(pair -> pair.stream().noneMatch(node -> haveAll(List.of(node), shards)))
-        .findFirst()
-        .orElseThrow(() -> new AssertionError("no two nodes fit: " + shards));
-  }
-
-  private static boolean haveAll(List<Integer> nodes, List<ShardView> shards) {
-    return shards.stream()
-        .allMatch(
-            shard -> nodes.stream().anyMatch(node -> shard.replicas().contains("kv-" + node)));
-  }
-
-  /** Returns the ids of the backups. The Job is edited for each claim, as the page says. */
-  private List<String> salvage(List<Integer> nodes) throws IOException, InterruptedException {
-    var printed = new StringBuilder();
-    for (String block : PAGE.blocks("Save the data", "sh")) {
-      if (!block.contains(JOB)) {
-        printed.append(terminal.paste(block));
-        continue;
-      }
-      for (int node : nodes) {
-        String job =
-            ManualPage.read(JOB)
-                .replace("data-demo-0", "data-demo-" + node)
-                .replace("demo", TestCluster.NAME)
-                .replaceFirst("image: .*", "image: " + cluster.settings().backupImage());
-        Path edited = Files.writeString(terminal.scratch().resolve("job.yaml"), job);
-        terminal.paste(block.replace(JOB, edited.toString()));
-      }
-    }
-    List<String> ids = VERIFIED.matcher(printed).results().map(found -> found.group(1)).toList();
-    assertEquals(nodes.size(), ids.size(), printed::toString);
-    String list = terminal.paste(PAGE.blocks("If the restore fails", "sh").getFirst());
-    assertTrue(list.contains("lacks shards"), list);
-    return ids;
-  }
-
-  /** The later id comes first, though the cluster records the restore by the earlier one. */
-  private void formAnew(List<String> ids) throws IOException, InterruptedException {
-    List<String> sorted = ids.stream().sorted().toList();
-    terminal.paste(
-        String.join("\n", PAGE.blocks("Form the cluster anew", "sh"))
-            .replace("20261229T020000Z-5f0c", sorted.getLast())
-            .replace("20261229T020100Z-77d1", sorted.getFirst()));
-  }
-
-  private void assertThatDeletingAgainHarmsNothing() throws IOException, InterruptedException {
-    String list = "kubectl get pvc,configmap,kvrestore -o name";
-    String before = terminal.paste(list);
-    terminal.paste(
-        PAGE.blocks("Form the cluster anew", "sh").stream()
-            .filter(block -> block.contains("kubectl delete"))
-            .findFirst()
-            .orElseThrow());
-    assertEquals(before, terminal.paste(list));
-  }
-
-  private void deleteRetained(List<String> volumes) throws IOException, InterruptedException {
-    for (String name : volumes) {
-      var volume = cluster.client().persistentVolumes().withName(name);
-      assertEquals("Released", volume.require().getStatus().getPhase());
-      terminal.paste(PAGE.blocks("Delete the old volumes", "sh").getFirst().replace("NAME", name));
-      Await.until(
-          name + " is deleted",
-          Await.LONG,
-          () -> Optional.ofNullable(volume.get()).map(left -> left.getStatus().getPhase()));
-    }
+  private static String machineOf(Pod pod) {
+    return pod.getSpec().getNodeName();
   }
 }

@@ -32,7 +32,8 @@ final class ExampleExceptions {
           // These files are the output of the reader's own cluster, not text of the manual.
           "--from-file=cluster.json",
           "apply -f orders.json",
-          // They need bound volumes and a kubectl that xargs can start. QuorumLossTest runs them.
+          // They need bound volumes and a kubectl that xargs can start. SalvageByHandTest runs
+          // them.
           "patch pv $(",
           "xargs -I{} kubectl patch",
           // It changes an installed operator, and the live tests allow none.

@@ -1,0 +1,121 @@
+# Runs kv in pods of the backup image. A pod is named after what it does, so a later run finds the pod that an earlier one has started.
+
+scratch_claim='' needs_chown=''
+pod_exit_code='' pod_result=''
+
+# Only the image comes from the cluster's backups. The pods have to read the nodes' files, on the nodes' machines, and the keyspaces of the
+# engine memory need as much memory as they had in a node.
+read_salvage_pod_settings() {
+  local at=.spec.template.spec registry='' node_context='' node_requests='' node_limits='' node_affinity='' own_secrets='' own_policy=''
+  local container="$at.containers[?(@.name==\"kvnode\")]"
+  read_pod_settings
+  read_object kvclusters.kvorum.dev "$cluster" registry=.spec.imageRegistry needs_chown=.spec.storage.chown tolerations=.spec.pod.tolerations \
+    node_selector=.spec.pod.nodeSelector node_affinity=.spec.pod.affinity.nodeAffinity own_policy=.spec.pod.imagePullPolicy
+  read_object statefulset "$cluster" "node_context=$at.securityContext" "own_secrets=$at.imagePullSecrets" \
+    "node_requests=$container.resources.requests" "node_limits=$container.resources.limits"
+  image=${image:-${registry:-docker.io}/${default_image#docker.io/}} pull_policy=${pull_policy:-$own_policy}
+  context=${node_context:-$context} pull_secrets=${pull_secrets:-$own_secrets} affinity=${node_affinity:+"{nodeAffinity: $node_affinity}"}
+  if [ -n "$node_limits" ]; then requests=$(as_pairs "$node_requests") limits=$(as_pairs "$node_limits"); else limits+=,memory=1Gi; fi
+  variables=${variables%]}
+  variables="${variables:+$variables, }{name: MEMORY_BYTES, valueFrom: {resourceFieldRef: {resource: limits.memory}}}]"
+}
+
+# shellcheck disable=SC2016 # the pod's shell expands it
+pod_script='export KV_TERMINATION_LOG=/dev/termination-log KV_BACKUP_HEAP="${KV_BACKUP_HEAP:-$((MEMORY_BYTES / 2097152))m}"; exec kv "$@"'
+
+# salvage_spec CLAIM: of the pod that saves a node's claim, which it can only read.
+salvage_spec() {
+  local scratch=/tmp mounts='{name: node, mountPath: /node, readOnly: true}' written=${claim:+data}
+  local volumes="{name: node, persistentVolumeClaim: {claimName: $1, readOnly: true}}"
+  if [ -n "$scratch_claim" ]; then
+    scratch=/scratch/copies written+=' scratch'
+    mounts+=', {name: scratch, mountPath: /scratch}'
+    volumes+=", {name: scratch, persistentVolumeClaim: {claimName: $(quoted "$scratch_claim")}}"
+  fi
+  pod_spec write "$pod_script" "backup, salvage, --skip-empty, --data, /node/kvorum, --scratch, $scratch, --to, $(target_place)" "$mounts" "$volumes"
+  # shellcheck disable=SC2086 # a word for each volume
+  if [ "$needs_chown" = true ] && [ -n "$written" ]; then chown_containers $written; fi
+}
+
+# chown_containers VOLUME...: as storage.chown does for a node, they give the top folder of each volume to the pod's user.
+chown_containers() {
+  local volume owner user='runAsUser"?: ?([0-9]+)' group='fsGroup"?: ?([0-9]+)'
+  [[ $context =~ $user ]] && owner=${BASH_REMATCH[1]} && [[ $context =~ $group ]] || return 0
+  owner+=:${BASH_REMATCH[1]}
+  echo '  initContainers:'
+  for volume; do
+    container_head "chown-$volume"
+    cat <<END
+    command: [sh, -c, '[ "\$(stat -c %u:%g /data)" = $owner ] || chown $owner /data']
+    securityContext: {runAsNonRoot: false, runAsUser: 0, runAsGroup: 0, allowPrivilegeEscalation: false, readOnlyRootFilesystem: true,
+      capabilities: {drop: [ALL], add: [CHOWN]}}
+    volumeMounts: [{name: $volume, mountPath: /data}]
+END
+  done
+}
+
+# run_pod SPEC: prints the pod's log, and sets $pod_exit_code and $pod_result. They are empty if the pod doesn't start in time.
+run_pod() {
+  local name uid='' selector=--selector=kvorum.dev/salvage=$cluster prefix=${cluster:0:40}
+  name=${prefix%-}-salvage-$(checksum "$old_bootstrap" "$stopped_at" "$1")
+  change "failed pods can't be deleted" delete pods "$selector" --field-selector=status.phase=Failed --timeout=1m
+  change "unfinished pods can't be deleted" delete pods "$selector" "--field-selector=status.phase!=Succeeded,metadata.name!=$name" --wait=false
+  read_object pod "$name" uid=.metadata.uid
+  [ -n "$uid" ] || create_object "the pod $name can't be created" "
+apiVersion: v1
+kind: Pod
+metadata:
+  name: $name
+  labels: {app.kubernetes.io/name: kvorum-backup, app.kubernetes.io/instance: $(quoted "$cluster"), kvorum.dev/salvage: $(quoted "$cluster")}
+spec:
+$1" "'kubectl kv salvage --help' lists the options that change the pod."
+  await_pod "$name"
+  [ -n "$pod_exit_code" ] || return 0
+  "${kubectl[@]}" logs "$name" -c backup </dev/null | sed 's/^/  /' || fail 3 "the log of the pod $name can't be read"
+  # With a sidecar, the phase of this pod would not become Failed.
+  [ "$pod_exit_code" = 0 ] || change "the pod $name can't be deleted" delete pod "$name" --ignore-not-found
+}
+
+await_pod() {
+  local looks=0 pod_phase='' deleted='' started='' scheduled='' waiting='' why='' minutes_max
+  while true; do
+    read_object pod "$1" pod_phase=.status.phase deleted=.metadata.deletionTimestamp "started=$container_state.running.startedAt" \
+      "pod_exit_code=$container_state.terminated.exitCode" "pod_result=$container_state.terminated.message" \
+      'scheduled=.status.conditions[?(@.type=="PodScheduled")].status' "waiting=$container_state.waiting.reason" why=.status.message
+    [ -z "$pod_exit_code" ] || [ -n "$why" ] || return 0
+    if [ -z "$pod_phase" ] || [ -n "$deleted" ]; then fail 3 "the pod $1 was deleted before it had ended"; fi
+    [ "$pod_phase" != Failed ] || fail_pod "$1" "has failed${why:+: $why}" "If its machine has no room for a copy of the volume, add --scratch."
+    case $waiting in
+      *Image*) fail_pod "$1" "can't pull its image" '--image names another one, and --pull-secret a Secret for its registry.' ;;
+      *Error) fail_pod "$1" "can't start" "Check the Secret and the ServiceAccount of $(describe_target)." ;;
+    esac
+    if [ "$scheduled" = False ]; then minutes_max=1; else minutes_max=5; fi
+    looks=$((looks + 1))
+    if [ -z "$started" ] && [ $looks -gt $((minutes_max * looks_per_minute)) ]; then
+      echo "  The pod $1 doesn't start:"
+      show_warnings "$1"
+      return
+    fi
+    if [ $((looks % 10)) = 0 ]; then show_pod_progress "$1" "$started"; fi
+    pause
+  done
+}
+
+show_pod_progress() {
+  local line="waiting for the pod $1 to start"
+  if [ -n "$2" ]; then line=$("${kubectl[@]}" logs "$1" -c backup --tail=1 </dev/null); fi
+  progress "  ($line)"
+}
+
+show_warnings() {
+  "${kubectl[@]}" get events "--field-selector=involvedObject.name=$1,type=Warning" -o 'jsonpath={range .items[*]}  {.message}{"\n"}{end}' </dev/null
+}
+
+# fail_pod NAME PROBLEM [ADVICE...]
+fail_pod() {
+  show_warnings "$1" >&2
+  fail 3 "the pod $1 $2" "${@:3}"
+}
+
+# A pod keeps its claims from being deleted, also after it has ended.
+delete_pods() { change "the pods of the salvage can't be deleted" delete pods "--selector=kvorum.dev/salvage=$cluster" --wait=false; }

@@ -1,0 +1,127 @@
+# The volumes of the old cluster. The record keeps them by their names, because they outlive their claims.
+
+# For each volume: its name, the claim by which a pod reads it, and the outcome of its salvage. The outcome is the id of a verified backup,
+# "empty", "left-out", or nothing if the salvage is still to come.
+volume_names=() volume_claims=() volume_outcomes=()
+
+claim_rows=''     # NAME|VOLUME|VERSION|DELETED for each claim of the old cluster
+unbound_claims='' # those that have no volume
+
+add_volume() {
+  volume_claims+=("$1")
+  volume_names+=("$2")
+  volume_outcomes+=("$3")
+}
+
+# Prints the index of a volume, or fails.
+volume_index() {
+  local i
+  for ((i = 0; i < ${#volume_names[@]}; i++)); do
+    if [ "${volume_names[i]}" = "$1" ]; then echo $i; return; fi
+  done
+  return 1
+}
+
+is_backup_id() { [[ $1 == [0-9]* ]]; }
+
+# Claims that were restored by hand may lack the cluster's label, so their names count.
+is_node_claim() { [[ $1 == "data-$cluster-"[0-9]* && ${1#"data-$cluster-"} != *[!0-9]* ]]; }
+
+# The name of the claim that reads a volume whose own claim is deleted.
+reading_claim() { echo "$cluster-old-$(checksum "$1")"; }
+
+list_claims() {
+  local row name volume
+  claim_rows=''
+  list_objects persistentvolumeclaims '' .metadata.name .spec.volumeName .metadata.resourceVersion .metadata.deletionTimestamp
+  for row in $listing; do
+    IFS='|' read -r name volume _ <<<"$row"
+    if is_node_claim "$name" || [[ $name == "$cluster-old-"* && $name == "$(reading_claim "$volume")" ]]; then claim_rows+=" $row"; fi
+  done
+}
+
+# Adds the volumes of all claims, and applies what the operator and the user have said about them.
+list_volumes() {
+  local row name volume deleted i claimed=''
+  unbound_claims=''
+  list_claims
+  for row in $claim_rows; do
+    IFS='|' read -r name volume _ deleted <<<"$row"
+    if [ -z "$volume" ]; then unbound_claims+=" $name"; continue; fi
+    i=$(volume_index "$volume") || { i=${#volume_names[@]}; add_volume "$name" "$volume" ''; }
+    if [[ $reported_empty == *" $name "* ]]; then volume_outcomes[i]=empty; fi
+    if [ -z "$deleted" ]; then volume_claims[i]=$name claimed+=" $volume "; fi
+  done
+  reported_empty=''
+  for ((i = 0; i < ${#volume_names[@]}; i++)); do
+    if [[ -z ${volume_outcomes[i]} && $claimed != *" ${volume_names[i]} "* ]]; then volume_claims[i]=$(reading_claim "${volume_names[i]}"); fi
+  done
+  apply_decisions
+}
+
+apply_decisions() {
+  local name i option
+  for name in $given_left_out; do
+    [[ " ${volume_claims[*]:-}$unbound_claims " == *" $name "* ]] ||
+      fail 2 "$cluster has no claim $name to leave out" "Its claims are: ${volume_claims[*]:-none}"
+    for ((i = 0; i < ${#volume_names[@]}; i++)); do
+      if [ "${volume_claims[i]}" = "$name" ]; then volume_outcomes[i]=left-out; fi
+    done
+  done
+  for option in $given_accepted; do
+    [[ "$accepted " == *" $option "* ]] || accepted+=" $option"
+  done
+  chosen_backup=${given_backup:-$chosen_backup}
+}
+
+# A node has run, or may: its volume can have changed, and the user has decided on another situation.
+forget_salvages() {
+  local i
+  forget_backups
+  for ((i = 0; i < ${#volume_names[@]}; i++)); do volume_outcomes[i]=''; done
+  accepted='' chosen_backup=''
+}
+
+has_forgotten_backups=''
+forget_backups() {
+  local i
+  for ((i = 0; i < ${#volume_names[@]}; i++)); do
+    if is_backup_id "${volume_outcomes[i]}"; then volume_outcomes[i]='' has_forgotten_backups=yes; fi
+  done
+}
+
+# Makes Kubernetes keep each volume when its claim is deleted. That includes the empty ones, and those that are left out.
+retain_volumes() {
+  local i policy
+  for ((i = 0; i < ${#volume_names[@]}; i++)); do
+    read_object persistentvolume "${volume_names[i]}" policy=.spec.persistentVolumeReclaimPolicy
+    case $policy in '' | Retain) continue ;; esac
+    change "the volume ${volume_names[i]} can't be retained" patch persistentvolume "${volume_names[i]}" --type=merge \
+      -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'
+    echo "The volume ${volume_names[i]} of ${volume_claims[i]} is retained."
+  done
+}
+
+# claim_volume INDEX: gives the volume a claim again if its own is deleted. Says why, and fails, if no pod can mount the volume.
+claim_volume() {
+  local name=${volume_claims[$1]} volume=${volume_names[$1]} state='' holder='' size='' class='' modes=''
+  read_object persistentvolume "$volume" state=.status.phase holder=.spec.claimRef.name size=.spec.capacity.storage \
+    class=.spec.storageClassName modes=.spec.accessModes
+  [ -n "$size" ] || { echo "  Its volume $volume doesn't exist."; return 1; }
+  [[ $claim_rows != *" $name|"* ]] || return 0
+  if [ "$holder" != "$name" ] || [ "$state" = Released ]; then
+    [ "$state" = Released ] || { echo "  Its volume $volume is still $state to the claim $holder, which may be about to go."; return 1; }
+    change "the volume $volume can't be reserved for a new claim" patch persistentvolume "$volume" --type=merge \
+      -p "{\"spec\":{\"claimRef\":{\"name\":\"$name\",\"uid\":null,\"resourceVersion\":null}}}"
+  fi
+  create_claim "$name" "accessModes: $modes, storageClassName: $(quoted "$class"), volumeName: $(quoted "$volume")" "$size"
+}
+
+# create_claim NAME MEMBERS SIZE
+create_claim() {
+  create_object "the claim $1 can't be created" "
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: $1, labels: {app.kubernetes.io/name: kvorum-salvage}}
+spec: {$2, resources: {requests: {storage: $(quoted "$3")}}}"
+}

@@ -1,0 +1,15 @@
+# shellcheck shell=bash
+# SalvageRun names this file in BASH_ENV. Each call of kubectl goes to the test at $PORT, and no wait takes time.
+
+kubectl() {
+  local input='' code text
+  if [[ " $* " == *' -f - '* ]]; then IFS= read -r -d '' input; fi
+  {
+    printf '%s\0' $# "$@" "$input" >&3
+    IFS= read -r -d '' -u 3 code
+    IFS= read -r -d '' -u 3 text
+  } 3<>"/dev/tcp/127.0.0.1/$PORT"
+  if [ "$code" = 0 ]; then printf %s "$text"; else echo "$text" >&2; return 1; fi
+}
+
+sleep() { :; }

@@ -22,7 +22,17 @@ public final class FileErrors {
   public static EngineException of(String deed, Throwable cause) {
     return isNoSpace(cause)
         ? diskFull(deed, cause)
-        : new EngineException(Reason.FAILED, deed + ": " + cause, cause);
+        : new EngineException(Reason.FAILED, deed + ": " + describe(cause), cause);
+  }
+
+  /**
+   * A wrapper may lack the text of the error, by which {@link EngineException#isDamage} knows it.
+   */
+  private static String describe(Throwable failure) {
+    String first = firstCause(failure).toString();
+    return failure.toString().contains(first)
+        ? failure.toString()
+        : failure + ", caused by " + first;
   }
 
   public static EngineException diskFull(String deed, Throwable cause) {

@@ -208,7 +208,7 @@ final class LevelDbInternals {
       if (e.getCause() instanceof Error error) {
         throw error;
       }
-      throw new DBException(e);
+      throw new DBException(e.getCause());
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("LevelDB is not of version 1.2", e);
     }

@@ -18,9 +18,9 @@ import org.lmdbjava.LmdbNativeException;
  * Creates and opens LMDB environments, each with a map of the largest size that its file can reach.
  *
  * <p>LMDB can't resize a map while a transaction is open, and views may be open for minutes. So the
- * map covers the whole volume, which the file can't outgrow. It is at most 256 GiB, so that
- * hundreds of replicas fit into the 128 TiB of address space, but always at least twice the size of
- * the file, so that an environment that has reached the limit can grow after a restart.
+ * map has 256 GiB, whatever the size of the volume, which may grow. Where addresses are scarce, it
+ * only covers the volume. It always has at least twice the size of the file, so that an environment
+ * that has reached the limit can grow after a restart.
  */
 public final class LmdbTables implements TableLibrary {
 
@@ -79,8 +79,7 @@ public final class LmdbTables implements TableLibrary {
 
   private LmdbTable table(Path directory, EnvFlags... flags) {
     try {
-      Env<ByteBuffer> environment =
-          environment(directory, Math.min(volumeBytes(directory), MAP_BYTES_MAX), flags);
+      Env<ByteBuffer> environment = environment(directory, mapBytes(directory), flags);
       try {
         return new LmdbTable(directory, environment, dirtyBytesMax);
       } catch (LmdbException e) {
@@ -108,9 +107,11 @@ public final class LmdbTables implements TableLibrary {
     }
   }
 
-  private static long volumeBytes(Path directory) {
+  private static long mapBytes(Path directory) {
     try {
-      return Files.getFileStore(directory).getTotalSpace();
+      return AddressSpace.canSpare(MAP_BYTES_MAX)
+          ? MAP_BYTES_MAX
+          : Math.min(Files.getFileStore(directory).getTotalSpace(), MAP_BYTES_MAX);
     } catch (IOException e) {
       throw FileErrors.of("opening LMDB in " + directory, e);
     }

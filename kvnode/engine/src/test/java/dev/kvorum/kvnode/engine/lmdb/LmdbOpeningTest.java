@@ -1,8 +1,10 @@
 package dev.kvorum.kvnode.engine.lmdb;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.KeyValue;
@@ -10,10 +12,15 @@ import dev.kvorum.kvnode.engine.buffered.AppliedPosition;
 import dev.kvorum.kvnode.engine.buffered.TableBuilder;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LmdbOpeningTest {
   @TempDir private Path folder;
@@ -45,6 +52,32 @@ class LmdbOpeningTest {
     try (var environment = LmdbTables.environment(folder, 1L << 62)) {
       assertTrue(environment.info().mapSize < 1L << 57);
     }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void theMapDoesNotEndWithAVolumeThatMayGrow() throws IOException {
+    assumeTrue(AddressSpace.canSpare(1L << 40));
+    filled().close();
+    try (var _ = new LmdbTables().open(folder)) {
+      String map =
+          Files.readAllLines(Path.of("/proc/self/maps")).stream()
+              .filter(line -> line.endsWith(folder.getFileName() + "/data.mdb"))
+              .findFirst()
+              .orElseThrow();
+      String[] range = map.split("[- ]");
+      assertEquals(256L << 30, Long.parseLong(range[1], 16) - Long.parseLong(range[0], 16));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"47, 33, true", "47, 46, false", "39, 33, false"})
+  void largeMapsLeaveHalfOfTheAddresses(int allBits, int usedBits, boolean isSpared) {
+    String stat =
+        "7 (a) b) S"
+            + " 0".repeat(19)
+            + " %d 0 0 0 0 %d 0".formatted(1L << usedBits, 1L << allBits);
+    assertEquals(isSpared, AddressSpace.canSpare(256L << 30, stat));
   }
 
   private RandomAccessFile filled() throws IOException {

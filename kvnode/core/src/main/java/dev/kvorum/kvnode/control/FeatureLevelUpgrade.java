@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -46,8 +47,8 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
   /** The newest level that this node knows. */
   private final int newest;
 
-  /** This is the node's first start, and it has met no older version. */
-  private volatile boolean mayBeNew;
+  private final boolean isFirstStart;
+  private volatile boolean hasMetOlderVersion;
 
   private long nextCheckNanos;
 
@@ -69,11 +70,16 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
 
   /**
    * @param here prepares this node
+   * @param isFounder whether this version has founded the cluster here, and no other has run here
    * @param meta commits a command in meta
    * @param threads runs each task on a virtual thread of its own
    */
   public record Tools(
-      Preparation here, ClusterControl.MetaWriter meta, DeadlineWatch watch, Executor threads) {}
+      Preparation here,
+      BooleanSupplier isFounder,
+      ClusterControl.MetaWriter meta,
+      DeadlineWatch watch,
+      Executor threads) {}
 
   /**
    * @param after how long all nodes have to know the new level before it is used, by the current
@@ -82,7 +88,7 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
    */
   public FeatureLevelUpgrade(
       NodeContext node, PeerNetwork peers, Tools tools, IntFunction<Duration> after, long boot) {
-    mayBeNew = boot == 1;
+    isFirstStart = boot == 1;
     this.node = node;
     this.peers = peers;
     this.tools = tools;
@@ -100,7 +106,7 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
     Optional<ClusterState> state = node.map().state().filter(known -> known.level() < newest);
     int level = state.map(this::commonLevel).orElse(newest);
     if (level < newest) {
-      mayBeNew = false;
+      hasMetOlderVersion = true;
     }
     if (state.isEmpty()
         || level <= state.get().level()
@@ -191,18 +197,26 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
   }
 
   /**
-   * Whether no node has ever run another version: then there is nothing to go back to. The map
-   * alone can't tell: just after all nodes were restarted it still has their former boot counters.
+   * Whether no node has ever run another version: then there is nothing to go back to. A founder
+   * knows that from its disk, and a node that has joined knows it while no node has started twice.
+   * The map alone can't tell: just after all nodes were restarted it still has their former boot
+   * counters.
    */
   private boolean isNew(ClusterState state) {
-    return mayBeNew
+    boolean isNewForFounder =
+        tools.isFounder().getAsBoolean() && state.level() == FeatureLevel.FIRST;
+    return !hasMetOlderVersion && (isNewForFounder || hasNoNodeStartedTwice(state));
+  }
+
+  private boolean hasNoNodeStartedTwice(ClusterState state) {
+    return isFirstStart
         && state.removedNodes().isEmpty()
         && state.nodes().stream().allMatch(member -> member.boot() <= 1);
   }
 
   /** A node has boot 0 until its first start is committed. */
   private boolean isNewAndComplete(ClusterState state) {
-    return isNew(state) && alive(state).allMatch(member -> member.boot() == 1);
+    return isNew(state) && alive(state).allMatch(member -> member.boot() >= 1);
   }
 
   private static Stream<NodeInfo> alive(ClusterState state) {

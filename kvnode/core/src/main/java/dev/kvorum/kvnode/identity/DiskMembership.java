@@ -34,13 +34,15 @@ public final class DiskMembership {
 
   private final Disk disk;
   private final NodeIdentityStore home;
+  private final int build;
   private final ClusterMapCache cache;
   private final RelaxedSyncMarker relaxed;
   private volatile Optional<ClusterState> cluster = Optional.empty();
   private volatile String exclusionReason = "";
   private boolean mayJoin;
 
-  private DiskMembership(Disk disk, NodeIdentityStore home) {
+  private DiskMembership(Disk disk, NodeIdentityStore home, int build) {
+    this.build = build;
     this.disk = disk;
     this.home = home;
     cache = new ClusterMapCache(disk);
@@ -49,11 +51,14 @@ public final class DiskMembership {
 
   /**
    * @param record how the cluster was formed, if this start has a cluster file
+   * @param build the newest feature level that this build knows
    * @throws IllegalStateException if part of the disk's content is lost
    */
   public static DiskMembership of(
-      Disk disk, NodeIdentityStore home, Optional<BootstrapRecord> record) throws IOException {
-    var diskMembership = new DiskMembership(disk, home);
+      Disk disk, NodeIdentityStore home, Optional<BootstrapRecord> record, int build)
+      throws IOException {
+    home.recordBuild(build);
+    var diskMembership = new DiskMembership(disk, home, build);
     diskMembership.find(record);
     return diskMembership;
   }
@@ -74,16 +79,21 @@ public final class DiskMembership {
   }
 
   /**
-   * Records that a cluster has accepted this node; durable when it returns. Writes the map first,
-   * as {@link #bootstrap} does.
+   * Records that a cluster has accepted this node, or begins with it; durable when it returns.
    *
    * @param taken the cluster's state, with this node in it
    */
   public void join(ClusterState taken, SyncPolicy sync) throws IOException {
-    cache.write(taken);
-    home.recordCluster(taken.clusterId().toString());
+    store(taken);
     relaxed.begin(sync);
     cluster = Optional.of(taken);
+  }
+
+  /**
+   * Whether this build has founded the cluster here, and no other one has started the node since.
+   */
+  public boolean isFoundedByThisBuild() {
+    return home.identity().foundedBy() == build;
   }
 
   /** The feature level that the cluster may use, as far as the disk knows. */
@@ -220,7 +230,9 @@ public final class DiskMembership {
           "its disk is empty or was wiped, and the cluster was formed without node %s. It must not vote; it waits to be re-added"
               .formatted(home.identity().nodeName());
     } else {
-      bootstrap(record.get());
+      ClusterState first = ClusterMap.initialState(record.get());
+      store(first);
+      cluster = Optional.of(first);
     }
   }
 
@@ -246,10 +258,13 @@ public final class DiskMembership {
    * Writes the state first, then the membership: after a crash in between, the next start repeats
    * both.
    */
-  private void bootstrap(BootstrapRecord record) throws IOException {
-    ClusterState first = ClusterMap.initialState(record);
-    cache.write(first);
-    home.recordCluster(record.clusterId().toString());
-    cluster = Optional.of(first);
+  private void store(ClusterState state) throws IOException {
+    cache.write(state);
+    boolean hasNoNodeRun = state.nodes().stream().allMatch(node -> node.boot() == 0);
+    if (hasNoNodeRun && home.identity().clusterId().isEmpty()) {
+      home.recordFounding(state.clusterId().toString(), build);
+    } else {
+      home.recordCluster(state.clusterId().toString());
+    }
   }
 }

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.config.NodeConfig;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.log.DataDirectory;
 import dev.kvorum.kvnode.log.Disk;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.NodeIdentity;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -50,7 +51,8 @@ public final class NodeDisk implements AutoCloseable {
           DiskMembership.wasRemoved(opened.disk()) ? withoutRemoved(opened, config) : opened;
       Optional<BootstrapRecord> record = record(config.clusterFile());
       record.ifPresent(found -> checkFounding(config, directory.home().identity(), found, limit));
-      DiskMembership diskMembership = DiskMembership.of(directory.disk(), directory.home(), record);
+      DiskMembership diskMembership =
+          DiskMembership.of(directory.disk(), directory.home(), record, FeatureLevel.NEWEST);
       return new NodeDisk(directory, diskMembership, joinAddresses(config, diskMembership, record));
     } catch (IOException | RuntimeException e) {
       opened.close();

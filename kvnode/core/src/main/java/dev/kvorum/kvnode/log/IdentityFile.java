@@ -65,6 +65,9 @@ final class IdentityFile {
     if (hasLevel) {
       json.put("level", identity.level());
     }
+    if (identity.foundedBy() != 0) {
+      json.put("foundedBy", identity.foundedBy());
+    }
     new TreeMap<>(identity.peerTimes())
         .forEach(
             (node, times) ->
@@ -88,6 +91,7 @@ final class IdentityFile {
           NodeIdentity.Run.valueOf(json.required("run").textValue()),
           NodeIdentity.Log.valueOf(json.required("log").textValue()),
           json.path("level").asInt(FeatureLevel.FIRST),
+          json.path("foundedBy").asInt(0),
           peerTimes(json.path("peerTimes")));
     } catch (JsonProcessingException | IllegalArgumentException e) {
       throw new DataDirectoryException(

@@ -17,6 +17,9 @@ import java.util.Optional;
  * @param log whether the log was created; if so, a start requires it
  * @param level the feature level that the node's cluster may use: builds that don't know it must
  *     not open the disk
+ * @param foundedBy the newest feature level of the build with which the node founded its cluster; 0
+ *     if it has joined, or if another build has started it since. Builds before level 7 drop it
+ *     when they start
  * @param peerTimes by the id of the other node; empty below feature level 7
  */
 public record NodeIdentity(
@@ -27,6 +30,7 @@ public record NodeIdentity(
     Run run,
     Log log,
     int level,
+    int foundedBy,
     Map<Long, PeerTimes> peerTimes) {
 
   /** Whether the last process has stopped cleanly. */
@@ -50,6 +54,7 @@ public record NodeIdentity(
         Run.STOPPED,
         Log.NONE,
         FeatureLevel.FIRST,
+        0,
         Map.of());
   }
 
@@ -60,7 +65,7 @@ public record NodeIdentity(
 
   NodeIdentity started(Optional<String> machine) {
     return new NodeIdentity(
-        nodeId, clusterId, bootCounter + 1, machine, Run.RUNNING, log, level, peerTimes);
+        nodeId, clusterId, bootCounter + 1, machine, Run.RUNNING, log, level, foundedBy, peerTimes);
   }
 
   boolean isOlderThan(NodeIdentity other) {
@@ -77,26 +82,39 @@ public record NodeIdentity(
 
   NodeIdentity stopped() {
     return new NodeIdentity(
-        nodeId, clusterId, bootCounter, machineBoot, Run.STOPPED, log, level, peerTimes);
+        nodeId, clusterId, bootCounter, machineBoot, Run.STOPPED, log, level, foundedBy, peerTimes);
   }
 
   NodeIdentity member(String cluster) {
     return new NodeIdentity(
-        nodeId, Optional.of(cluster), bootCounter, machineBoot, run, log, level, peerTimes);
+        nodeId,
+        Optional.of(cluster),
+        bootCounter,
+        machineBoot,
+        run,
+        log,
+        level,
+        foundedBy,
+        peerTimes);
+  }
+
+  NodeIdentity withFoundedBy(int build) {
+    return new NodeIdentity(
+        nodeId, clusterId, bootCounter, machineBoot, run, log, level, build, peerTimes);
   }
 
   NodeIdentity withLog() {
     return new NodeIdentity(
-        nodeId, clusterId, bootCounter, machineBoot, run, Log.BEGUN, level, peerTimes);
+        nodeId, clusterId, bootCounter, machineBoot, run, Log.BEGUN, level, foundedBy, peerTimes);
   }
 
   NodeIdentity withLevel(int raised) {
     return new NodeIdentity(
-        nodeId, clusterId, bootCounter, machineBoot, run, log, raised, peerTimes);
+        nodeId, clusterId, bootCounter, machineBoot, run, log, raised, foundedBy, peerTimes);
   }
 
   NodeIdentity with(Map<Long, PeerTimes> times) {
     return new NodeIdentity(
-        nodeId, clusterId, bootCounter, machineBoot, run, log, level, Map.copyOf(times));
+        nodeId, clusterId, bootCounter, machineBoot, run, log, level, foundedBy, Map.copyOf(times));
   }
 }

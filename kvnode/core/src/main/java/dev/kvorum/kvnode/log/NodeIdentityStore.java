@@ -108,6 +108,18 @@ public final class NodeIdentityStore {
     }
   }
 
+  /** Records that the node has founded a cluster with the build of this feature level. */
+  public void recordFounding(String clusterId, int build) throws IOException {
+    change(identity.member(clusterId).withFoundedBy(build));
+  }
+
+  /** Forgets which build has founded the cluster, unless it is the one of this feature level. */
+  public void recordBuild(int build) throws IOException {
+    if (identity.foundedBy() != 0 && identity.foundedBy() != build) {
+      change(identity.withFoundedBy(0));
+    }
+  }
+
   /**
    * Records that the cluster may use a feature level from now on. Builds that don't know it refuse
    * the disk.

@@ -49,7 +49,11 @@ final class ControlFeature implements NodeFeature {
             disk::prepareLevel);
     var tools =
         new FeatureLevelUpgrade.Tools(
-            disk::prepareLevel, node.router()::change, node.deadlines(), node.threads());
+            disk::prepareLevel,
+            disk::isFoundedByThisBuild,
+            node.router()::change,
+            node.deadlines(),
+            node.threads());
     levels =
         new FeatureLevelUpgrade(
             context, node.peers(), tools, node.options().finishUpgradeAfter(), node.self().boot());

@@ -60,6 +60,10 @@ final class DiskFeature implements NodeFeature {
             });
   }
 
+  boolean isFoundedByThisBuild() {
+    return membership.isFoundedByThisBuild();
+  }
+
   void enforceLevel(int level) {
     node.peers().requireLevel(level);
     node.map().setEnforcedLevel(level);

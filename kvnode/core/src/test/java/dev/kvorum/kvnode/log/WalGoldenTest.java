@@ -140,8 +140,10 @@ class WalGoldenTest {
             NodeIdentity.Run.RUNNING,
             NodeIdentity.Log.BEGUN,
             FeatureLevel.FIRST,
+            0,
             Map.of());
     checkIdentity("node.json", identity);
+    checkIdentity("node-founder.json", identity.withFoundedBy(7));
     checkIdentity("node-level-2.json", identity.withLevel(2));
     checkIdentity(
         "node-level-7.json",

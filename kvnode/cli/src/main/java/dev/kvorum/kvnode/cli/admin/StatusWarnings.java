@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.client.admin.UpgradeInfo;
 import dev.kvorum.client.admin.WarningList;
 import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.kvnode.cli.status.AdminResponse;
@@ -63,6 +64,10 @@ public record StatusWarnings(Optional<JsonNode> overview, Optional<String> failu
   String text() {
     StringBuilder text = new StringBuilder();
     failure.ifPresent(why -> text.append("The warnings are unknown: ").append(why).append('\n'));
+    overview
+        .map(told -> told.get("upgrade"))
+        .map(upgrade -> Upgrade.summary(AdminJson.read(upgrade, UpgradeInfo.class)))
+        .ifPresent(summary -> text.append(summary).append('\n'));
     String lastStep = "";
     for (WarningList.Warning warning :
         overview

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.control.bootstrap;
 import dev.kvorum.kvnode.control.JoinClient;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.identity.DiskMembership;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.NodeIdentityStore;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -210,7 +211,7 @@ final class BootstrapSimulation {
     Process(Machine machine) throws IOException {
       this.machine = machine;
       home = NodeIdentityStore.open(machine.disk, machine.disk.machineBoot(), () -> ++lastId);
-      membership = DiskMembership.of(machine.disk, home, Optional.empty());
+      membership = DiskMembership.of(machine.disk, home, Optional.empty(), FeatureLevel.NEWEST);
       long id = home.identity().nodeId();
       Optional<BootstrapPlan> plan = Optional.of(machine.plan).filter(_ -> machine.isTold);
       responder = new BootstrapResponder(id, plan, this::cluster, machine.disk, "");

@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.meta.NodeState;
 import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.sim.world.SimNode;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -31,12 +32,29 @@ class FeatureLevelTest {
     }
   }
 
+  /** Each bit of the number stands for a founder that starts a second time. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
+  void aNewClusterUsesTheNewestLevelAlthoughFoundersHaveStartedTwice(int restarted) {
+    try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
+      cluster.nodes().stream()
+          .filter(node -> (restarted >> node.ordinal() & 1) == 1)
+          .forEach(node -> install(cluster, node, FeatureLevel.NEWEST));
+      cluster.registerFirstStarts();
+      cluster.pass(3_000);
+      assertEquals(FeatureLevel.NEWEST, lowest(cluster));
+    }
+  }
+
   /** The nodes of an old version have run once, and are upgraded at the same time. */
   @Test
   void restartedNodesDoNotTakeTheirClusterForNewWhileTheMapHasTheirFirstBoots() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
-      cluster.nodes().forEach(cluster::kill);
-      cluster.nodes().forEach(cluster::boot);
+      for (int level : List.of(FeatureLevel.FIRST, FeatureLevel.NEWEST)) {
+        cluster.nodes().forEach(cluster::kill);
+        cluster.nodes().forEach(node -> node.install(level));
+        cluster.nodes().forEach(cluster::boot);
+      }
       cluster.registerFirstStarts();
       cluster.pass(5_000);
       assertTrue(cluster.map().nodes().stream().allMatch(node -> node.boot() == 1));
@@ -134,6 +152,7 @@ class FeatureLevelTest {
   @Test
   void aNodeWithoutRoomForTheLevelRefusesToFinishTheUpgradeUntilItHasSome() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
+      cluster.nodes().forEach(node -> install(cluster, node, FeatureLevel.FIRST));
       cluster.nodes().forEach(node -> install(cluster, node, FeatureLevel.NEWEST));
       SimNode full = cluster.node(0);
       for (int i = 0; i < 2; i++) { // the second time takes the reserve

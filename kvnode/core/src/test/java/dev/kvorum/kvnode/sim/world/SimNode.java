@@ -459,7 +459,7 @@ public final class SimNode {
         state = State.REFUSED; // as 0.1.0 refuses the format of the file
         return;
       }
-      DiskMembership diskMembership = DiskMembership.of(disk, home, record);
+      DiskMembership diskMembership = DiskMembership.of(disk, home, record, level);
       boots = home.identity().bootCounter();
       startedAt = context.now();
       boolean joins = diskMembership.mayJoin() && !joinAddresses.isEmpty();

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,6 +48,17 @@ class JoinProcessTest {
         assertEquals(3, nodes.size());
         nodes.forEach(node -> assertEquals("here", node.path("zone").asText(), node::toString));
       }
+    }
+  }
+
+  /** Only one node is left to refuse the removed one. */
+  @RepeatedTest(3)
+  void aNodeOfTwoExitsAlthoughItIsRemovedAsSoonAsItIsEmpty() throws Exception {
+    try (var cluster = new ProcessCluster(folder, 1, "memory", List.of())) {
+      cluster.awaitReady();
+      int joined = cluster.add();
+      await("the new one has data", () -> hasData(cluster, joined));
+      leave(cluster, 0);
     }
   }
 

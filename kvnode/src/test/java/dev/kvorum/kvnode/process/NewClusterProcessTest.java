@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,13 +38,22 @@ class NewClusterProcessTest {
     }
   }
 
+  /** The coordinator has last seen the third founder as silent. */
   @Test
-  void aMajorityBecomesReadyWithoutTheThirdFounder() throws Exception {
+  void readyNodesTakeANewKeyspaceAtOnceAlthoughAFounderWasLateAndOneHasStartedTwice()
+      throws Exception {
     try (var cluster = new ProcessCluster(folder, 3, "memory", List.of())) {
       cluster.kill(2);
       ProcessCluster.await("two nodes are ready", () -> cluster.isReady(0) && cluster.isReady(1));
       assertEquals(
           FeatureLevel.FIRST, cluster.admin(0, "GET", "/admin/upgrade").path("level").asInt());
+      cluster.kill(0);
+      cluster.start(0);
+      ProcessCluster.await("a majority is ready", () -> cluster.isReady(0));
+      cluster.start(2);
+      cluster.awaitReady();
+      JsonNode made = cluster.admin(0, "PUT", "/admin/keyspaces/first", "{}");
+      assertEquals("first", made.path("name").asText(), made::toString);
     }
   }
 

@@ -22,6 +22,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -41,6 +42,11 @@ public final class ClusterControl {
   private static final long NEWS_MAX = 64;
 
   private static final long POLL_NANOS = Duration.ofMillis(2).toNanos();
+
+  /** Within this time the coordinator has polled a node that has just connected. */
+  private static final long VIEW_NANOS = Duration.ofSeconds(3).toNanos();
+
+  private static final long VIEW_POLL_NANOS = Duration.ofMillis(50).toNanos();
 
   static final RequestRefusal CHANGED =
       RequestRefusal.conflict("the cluster has changed meanwhile, and this with it: try again");
@@ -72,8 +78,11 @@ public final class ClusterControl {
   @FunctionalInterface
   public interface Propagation {
 
-    /** Waits a moment, and returns the nodes that haven't confirmed this state or a newer one. */
-    List<NodeInfo> nodesWithout(ClusterState state);
+    /**
+     * Waits a moment, and returns those of the asked nodes that haven't confirmed this state or a
+     * newer one.
+     */
+    List<NodeInfo> nodesWithout(ClusterState state, List<NodeInfo> asked);
   }
 
   @FunctionalInterface
@@ -191,7 +200,7 @@ public final class ClusterControl {
 
   /** Requests to drain and remove nodes, and to prefer some as leaders. */
   public NodeRequests nodes() {
-    return new NodeRequests(this);
+    return new NodeRequests(this, remoteCalls.propagation());
   }
 
   /** Requests to change the number of shards, or to move them. */
@@ -279,6 +288,30 @@ public final class ClusterControl {
 
   ViewedReports reports() {
     return new ViewedReports(clusterView(), nodeReporter.capacity());
+  }
+
+  /**
+   * As {@link #reports}, for a request that needs this many nodes. A node that has just started is
+   * ready before the coordinator has polled it, so this waits a moment for nodes that are
+   * connected.
+   */
+  ViewedReports reportsOf(int nodes) {
+    long deadline = clock.nanos() + VIEW_NANOS;
+    ViewedReports reports = reports();
+    while (countUsable(reports::isReachable) < nodes
+        && countUsable(node -> remoteCalls.featureLevels().levelOf(node).isPresent()) >= nodes
+        && clock.nanos() - deadline < 0) {
+      clock.parkNanos(this, VIEW_POLL_NANOS);
+      reports = reports();
+    }
+    return reports;
+  }
+
+  private long countUsable(LongPredicate isCounted) {
+    return map.state().stream()
+        .flatMap(state -> state.nodes().stream())
+        .filter(node -> node.state().isUsable() && isCounted.test(node.id()))
+        .count();
   }
 
   public long nowMillis() {

@@ -65,10 +65,18 @@ final class ClusterMapFollower {
   }
 
   private long pauseNanos() {
-    if (isFollowedHere()) {
+    if (isFollowedHere() && !isDraining()) {
       return SELDOM_NANOS; // an election takes its time, too
     }
     return open.isPresent() ? TIMEOUT_NANOS : EVERY_NANOS;
+  }
+
+  /** Such a node may be removed at any moment, and has to know by then that it is empty. */
+  private boolean isDraining() {
+    return map.state()
+        .flatMap(state -> state.node(self))
+        .filter(node -> node.state().isDraining())
+        .isPresent();
   }
 
   /** As far as this node knows: a removed replica may not have heard of its removal. */

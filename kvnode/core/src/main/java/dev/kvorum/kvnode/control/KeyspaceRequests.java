@@ -80,7 +80,8 @@ public final class KeyspaceRequests {
       Function<ClusterState, Optional<RequestRefusal>> refusal,
       Function<Create, MetaCommand> command) {
     long at = control.checkedMillis();
-    var creation = new KeyspaceCreation(name, plan, control.reports(), at);
+    var creation =
+        new KeyspaceCreation(name, plan, control.reportsOf(plan.replicationFactor()), at);
     AdminRequestOutcome outcome =
         control.submit(
             new AdminRequest(
@@ -163,7 +164,7 @@ public final class KeyspaceRequests {
 
   private Optional<RequestRefusal> lackForMoreReplicas(
       ClusterState state, Keyspace keyspace, int replicas) {
-    ViewedReports reports = control.reports();
+    ViewedReports reports = control.reportsOf(replicas);
     var placement = new InitialPlacement(state, reports::isReachable);
     return KeyspaceValidation.nodes(replicas, placement.available())
         .or(

@@ -20,8 +20,10 @@ import java.util.function.Predicate;
 public final class NodeRequests {
 
   private final ClusterControl control;
+  private final ClusterControl.Propagation propagation;
 
-  NodeRequests(ClusterControl control) {
+  NodeRequests(ClusterControl control, ClusterControl.Propagation propagation) {
+    this.propagation = propagation;
     this.control = control;
   }
 
@@ -43,8 +45,16 @@ public final class NodeRequests {
             (_, now) -> done(now, is(now, node, state -> !state.isDraining()))));
   }
 
-  /** Removes a node for good. */
+  /**
+   * Removes a node for good. A connected node first gets a moment to learn that it is empty. Only
+   * then does it believe a single node that refuses it, and the cluster may have no second one.
+   */
   public AdminRequestOutcome remove(long node) {
+    control
+        .state()
+        .filter(state -> RequestValidation.remove(state, node).isEmpty())
+        .filter(_ -> control.levels().levelOf(node).isPresent())
+        .ifPresent(state -> propagation.nodesWithout(state, state.node(node).stream().toList()));
     return control.submit(
         new AdminRequest(
             state -> RequestValidation.remove(state, node),

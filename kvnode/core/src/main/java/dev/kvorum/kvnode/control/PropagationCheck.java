@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks all other nodes whether they have a state of the cluster. Blocks for 2 s at most. */
+/** Asks other nodes whether they have a state of the cluster. Blocks for 2 s at most. */
 public record PropagationCheck(NodeContext node, DeadlineWatch deadlines)
     implements ClusterControl.Propagation {
 
@@ -18,10 +18,9 @@ public record PropagationCheck(NodeContext node, DeadlineWatch deadlines)
   private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
   @Override
-  public List<NodeInfo> nodesWithout(ClusterState state) {
+  public List<NodeInfo> nodesWithout(ClusterState state, List<NodeInfo> asked) {
     long deadline = node.clock().nanos() + TIMEOUT_NANOS;
-    List<NodeInfo> others =
-        state.nodes().stream().filter(other -> other.id() != node.self()).toList();
+    List<NodeInfo> others = asked.stream().filter(other -> other.id() != node.self()).toList();
     List<NodeInfo> left = unconfirmed(others, state.version(), deadline);
     while (!left.isEmpty() && deadline - node.clock().nanos() > PAUSE_NANOS) {
       node.clock().parkNanos(this, PAUSE_NANOS);

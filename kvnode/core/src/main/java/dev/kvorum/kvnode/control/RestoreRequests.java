@@ -73,7 +73,9 @@ public final class RestoreRequests {
     }
     plans.stream().findFirst().ifPresent(this::awaitRun);
     ClusterState state = control.state().orElseThrow();
-    RestoreCheck check = check();
+    int nodes =
+        plans.stream().mapToInt(plan -> plan.keyspace().replicationFactor()).max().orElse(0);
+    var check = new RestoreCheck(control.reportsOf(nodes), control.checkedMillis());
     return control
         .dateConflict()
         .or(() -> check.all(state, plans))

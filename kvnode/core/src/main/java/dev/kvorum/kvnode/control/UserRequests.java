@@ -67,7 +67,7 @@ public final class UserRequests {
 
   /** Waits a moment for all nodes, and returns those that may lack this state (rule S10). */
   public List<NodeInfo> silentNodes(ClusterState state) {
-    return propagation.nodesWithout(state);
+    return propagation.nodesWithout(state, state.nodes());
   }
 
   private Result attempt(LongFunction<UserCommand> ofRevision) {

@@ -98,7 +98,7 @@ public final class FakeCluster {
               () -> clusterView.get(),
               (_, _) -> judged,
               levels,
-              _ -> silent,
+              (_, _) -> silent,
               backups,
               new OutageRequests(
                   map,

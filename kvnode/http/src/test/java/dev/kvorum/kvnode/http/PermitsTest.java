@@ -52,7 +52,7 @@ class PermitsTest {
                 Optional::empty,
                 stopCheck,
                 cluster.levels,
-                _ -> List.of(),
+                (_, _) -> List.of(),
                 cluster.backups,
                 cluster.control.outages(),
                 cluster.overview),

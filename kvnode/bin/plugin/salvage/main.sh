@@ -32,11 +32,11 @@ Where the backups go. Default: spec.backup.target, or else a new claim CLUSTER-s
       --ca-config-map=NAME     A ConfigMap with the store's private CA as ca.crt.
       --service-account=NAME   In place of access keys: a ServiceAccount with an IAM role.
 
-Your decisions. The command stops and names the option when it needs one, and remembers it.
+Your decisions. The command stops and names the option when it needs one.
       --leave-out=CLAIM,...    Go on without the data of these claims.
       --incomplete             Go on without the keys of shards that no volume has.
       --without-keyspace=NAME,...
-                               Go on without these keyspaces, such as dropped ones.
+                               Accept that these keyspaces can't be salvaged, such as dropped ones.
       --ignore-newer-backup    Restore the volumes although a regular backup has newer writes.
       --restore=ID             Begin the new cluster with this regular backup in place of the volumes.
 
@@ -45,6 +45,9 @@ The pods that read the volumes have the user, resources and placement of the nod
                                  the pod's machine.
       --image, --pull-secret, --run-as, --requests, --limits
                                As in 'kubectl kv backup list --help'.
+
+A run remembers the options of earlier runs.
+      --forget-options         Forget the decisions, and the options for the pods.
 
 Examples:
   kubectl kv salvage --dry-run
@@ -65,6 +68,7 @@ salvage() {
   read_cluster
   read_record
   if has --abort; then abort_salvage; return; fi
+  if [ "$phase" = restoring ] && [ -n "$bootstrap" ] && [ "$bootstrap" != "$old_bootstrap" ]; then say_that_options_are_late; fi
   take_options
   if [ -z "$phase" ] || [ "$bootstrap" = "$old_bootstrap" ]; then
     give_up_old_cluster
@@ -83,6 +87,7 @@ salvage() {
 give_up_old_cluster() {
   survey
   show_plan
+  check_scratch_claim
   check_machines
   check_rights
   if has --dry-run; then echo 'Nothing was changed.'; exit 0; fi
@@ -118,8 +123,14 @@ survey() {
   choose_default_target
 }
 
+say_that_options_are_late() {
+  has --to --claim --secret --ca-config-map --service-account --restore --incomplete --leave-out || return 0
+  echo "The new cluster is formed, so options change nothing any more. To change its restore, see $by_hand#if-the-restore-fails"
+}
+
 take_options() {
   local recorded_target recorded_url=$url recorded_claim=$claim
+  if has --forget-options && [ "$bootstrap" = "$old_bootstrap" ]; then forget_decisions; forget_pod_options; fi
   recorded_target=$(target_text)
   url='' claim=''
   take_target --to
@@ -128,13 +139,16 @@ take_options() {
     [ -n "$url$claim" ] || read_target
   fi
   take_store_options
-  if [ -n "$phase" ] && [ "$(target_text)" != "$recorded_target" ] && [ "$bootstrap" = "$old_bootstrap" ]; then forget_backups; fi
+  if [ -n "$phase" ] && [ "$(target_text)" != "$recorded_target" ] && [ "$bootstrap" = "$old_bootstrap" ]; then
+    forget_backups 'the target has changed'
+  fi
+  recall_pod_options
   if take --scratch; then check_name --scratch "$value"; scratch_claim=$value; fi
   if is_node_claim "$claim" || is_node_claim "$scratch_claim"; then fail 2 "--claim and --scratch can't be the claim of a node"; fi
   take_decisions
   read_salvage_pod_settings
   take_pod_options
-  refuse_words_except --dry-run --yes --incomplete --ignore-newer-backup
+  refuse_words_except --dry-run --yes --incomplete --ignore-newer-backup --forget-options
 }
 
 # The decisions of this run. Those of earlier runs are in the record, and end when a node runs again.
@@ -155,6 +169,8 @@ take_decisions() {
   fi
   if take --restore; then
     [[ $value == [0-9]* && $value != *[!0-9a-zA-Z-]* ]] || fail 2 "--restore can't be '$value'" "'kubectl kv backup list' shows the ids."
+    ! has --incomplete --ignore-newer-backup ||
+      fail 2 '--restore begins with a regular backup, and --incomplete and --ignore-newer-backup with the volumes' 'Give only one of them.'
     given_backup=$value
   fi
 }

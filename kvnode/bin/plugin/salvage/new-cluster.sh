@@ -4,8 +4,7 @@ restored_backup='' is_complete=yes
 
 start_new_cluster() {
   read_cluster
-  if [ -z "$bootstrap" ]; then name_backups; fi
-  [ "$hibernates" != true ] || wake_cluster
+  if [ -z "$bootstrap" ]; then name_backups; wake_cluster; else check_new_cluster_is_intact; fi
   await_initial_restore
   report_restore
   await_users
@@ -13,15 +12,30 @@ start_new_cluster() {
   phase=finished
   write_record
   echo
-  if [ -n "$is_complete" ]; then echo "$cluster serves again, and the applications keep their Secrets."; fi
+  [ -n "$is_complete" ] || fail 3 "$cluster is formed anew, but not all went as planned; see above" \
+    "When all is in order, this lists what remains to do: $(advised_salvage)"
+  echo "$cluster serves again, and the applications keep their Secrets."
   list_remaining_work
-  [ -n "$is_complete" ] || fail 3 "$cluster is formed anew, but not all went as planned; see above"
+}
+
+# The run that has started the new cluster may have ended long ago.
+check_new_cluster_is_intact() {
+  local awaited=''
+  read_object configmap "$cluster-bootstrap" 'awaited=.metadata.annotations.kvorum\.dev/awaits-restore'
+  [ "$hibernates" != true ] || fail_after_salvage "$cluster was formed anew, and hibernates now" 'To finish its salvage, set spec.hibernate to false.'
+  [ -n "$awaited" ] || ! has_lost_quorum || fail_after_salvage "$cluster was formed anew, and has no quorum now: $message"
+}
+
+# fail_after_salvage PROBLEM [ADVICE...]
+fail_after_salvage() {
+  record_version=''
+  fail 3 "$@" "To begin another salvage, of the volumes that it has now, first run: $(advised delete configmap "$record")"
 }
 
 # The operator repeats a restore that fails, so only a failure that lasts ends the command.
 await_initial_restore() {
   local formed='' awaited='' failures=0 waits=0 at='.metadata.annotations.kvorum\.dev/'
-  echo "Starting the new cluster. It goes on by itself if you end this command."
+  echo "Starting the new cluster. If this command ends early, run it again to finish."
   while true; do
     read_object configmap "$cluster-bootstrap" formed=.metadata.uid "awaited=${at}awaits-restore" "restored_backup=${at}initial-backup"
     if [ -n "$formed" ] && [ -z "$awaited" ]; then break; fi
@@ -34,11 +48,9 @@ await_initial_restore() {
     fi
     pause
   done
-  [ -n "$restored_backup" ] || {
-    record_version=''
-    fail 3 "$cluster was formed anew without its data, because something has removed spec.restoreFrom" \
+  [ -n "$restored_backup" ] ||
+    fail_after_salvage "$cluster was formed anew without its data, because something has removed spec.restoreFrom" \
       "Stop the applications, and restore $backups from $(describe_target) with a KVRestore: docs/operate/kubernetes-restore.md#salvage-volumes"
-  }
 }
 
 report_restore() {
@@ -76,21 +88,27 @@ await_users() {
 
 report_earlier_salvage() {
   echo "A salvage of $cluster has finished earlier, so nothing was changed."
+  has_quorum || fail_after_salvage "$cluster doesn't serve now"
   list_remaining_work
-  has_quorum || fail 3 "$cluster doesn't serve now" "To salvage the volumes that it has now, first run: $(advised delete configmap "$record")"
 }
 
 list_remaining_work() {
-  local volumes=${volume_names[*]:-}
+  local i volumes='' unread='' regular_claim=''
+  for ((i = 0; i < ${#volume_names[@]}; i++)); do
+    if [ "${volume_outcomes[i]}" = left-out ]; then unread+=" ${volume_names[i]}"; else volumes+="${volumes:+ }${volume_names[i]}"; fi
+  done
+  read_object kvclusters.kvorum.dev "$cluster" regular_claim=.spec.backup.target.claimName
   cat <<END
 
 What remains to do:
   - Check that the applications find their data, and create the users again that have no KVUser.
   - Resume the sync of Argo CD or Flux, if you have suspended it.
+  - Remove the taint node.kubernetes.io/out-of-service from each machine that you bring back.
   - Make a backup of the new cluster: docs/operate/kubernetes-backup.md
   - After that backup, delete the old volumes and what this command has left:
 END
   [ -z "$volumes" ] || echo "      $(advised patch pv "$volumes" -p "'{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Delete\"}}'")"
-  [ -z "$made_claim" ] || echo "      $(advised delete pvc "$made_claim")"
+  [ "${made_claim:-$regular_claim}" = "$regular_claim" ] || echo "      $(advised delete pvc "$made_claim") # unless your backups go there"
   echo "      $(advised delete configmap "$record")"
+  [ -z "$unread" ] || echo "  - These volumes were left out. Keep them if they may become readable again:$unread"
 }

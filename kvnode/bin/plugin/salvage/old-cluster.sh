@@ -15,8 +15,13 @@ read_cluster() {
   read_object configmap "$cluster-bootstrap" bootstrap=.metadata.uid bootstrap_version=.metadata.resourceVersion
 }
 
-# The operator counts no node as serving unless the nodes reach the leader of shard 0.
-has_quorum() { [[ $observed_generation == "$generation" && $nodes_ready == [1-9]* ]]; }
+# The operator counts no node as serving unless the nodes reach the leader of shard 0. Its report stays if it is lost with the machines, so
+# most pods have to be ready, too.
+has_quorum() {
+  [[ $observed_generation == "$generation" && $nodes_ready == [1-9]* ]] || return 1
+  list_node_pods
+  [ $((2 * $(grep -c '|True$' <<<"$listing"))) -gt "$(grep -c . <<<"$listing")" ]
+}
 
 check_quorum_is_lost() {
   local looks=0
@@ -28,6 +33,7 @@ check_quorum_is_lost() {
     "$(advised describe kv "$cluster")" 'docs/reference/conditions.md explains the reasons.'
   until has_lost_quorum; do
     ! has_quorum || fail_with_quorum
+    check_machines # the operator's pods may be on them
     [ $((looks += 1)) -le "$looks_per_minute" ] || fail 3 "the operator doesn't report that $cluster has lost its quorum" \
       "Its last report is $reason: $message" 'Check that the operator runs, and find your case: docs/operate/disaster-recovery.md'
     progress "Waiting for the operator to say whether $cluster has a quorum."
@@ -47,7 +53,7 @@ has_lost_quorum() {
 }
 
 fail_with_quorum() {
-  local more="If the operator doesn't run, this report may be old."
+  local more="If machines have failed in the last minute, Kubernetes may not have noticed it yet."
   [ -z "$phase" ] || more="To end the salvage that has begun: $(advised_salvage --abort)"
   record_version=''
   fail 3 "$cluster has a quorum, and $nodes_ready nodes serve: it needs no salvage" \

@@ -12,13 +12,14 @@ show_plan() {
   else
     printf '%s\n' "$cluster has no quorum. The operator reports $reason: $message"
   fi
-  [ -z "$has_forgotten_backups" ] || echo 'The volumes are salvaged again, because a node may have run since, or the target has changed.'
+  [ -z "$why_salvaged_again" ] || echo "The volumes are salvaged again, because $why_salvaged_again."
   echo
   show_claims
+  show_released_volumes
   echo
   echo "The backups go to $(describe_target)$(describe_new_claim)."
-  [ -z "$chosen_backup" ] || echo "The new cluster begins with the backup $chosen_backup, and not with the data of the volumes."
-  [ -z "$accepted" ] || echo "You have accepted:$accepted"
+  show_other_target
+  show_decisions
   cat <<END
 
 The command stops the nodes and saves each volume that may have data. Then it deletes the claims, and forms the cluster anew from the
@@ -53,16 +54,59 @@ show_claims() {
   ' <<<"$rows"
 }
 
+# They may also be those of an earlier cluster of this name, so the command leaves them alone.
+show_released_volumes() {
+  local namespace='' row volume state holder_namespace holder
+  read_object kvclusters.kvorum.dev "$cluster" namespace=.metadata.namespace
+  list_objects persistentvolumes '' .metadata.name .status.phase .spec.claimRef.namespace .spec.claimRef.name
+  for row in $listing; do
+    IFS='|' read -r volume state holder_namespace holder <<<"$row"
+    if [ "$state|$holder_namespace" != "Released|$namespace" ] || ! is_node_claim "$holder" || volume_index "$volume" >/dev/null; then continue; fi
+    echo "The released volume $volume once had the claim $holder, and is not salvaged. If it has data of this cluster, give it back to"
+    echo "that claim first: $by_hand#a-volume-without-a-claim"
+  done
+}
+
+show_other_target() {
+  local regular_url='' regular_claim=''
+  read_object kvclusters.kvorum.dev "$cluster" regular_url=.spec.backup.target.url regular_claim=.spec.backup.target.claimName
+  [ -n "$regular_url$regular_claim" ] && [ "$regular_url|$regular_claim" != "$(target_text)" ] || return 0
+  echo "The regular backups are in another place. So the command can't tell whether they have newer writes, and --restore can't name them."
+}
+
+show_decisions() {
+  local option
+  [ -z "$chosen_backup" ] || echo "The new cluster begins with the backup $chosen_backup, and not with the data of the volumes."
+  for option in $accepted; do
+    case $option in
+      --incomplete) echo 'You have accepted the loss of the shards that no volume has.' ;;
+      --ignore-newer-backup) echo 'You have accepted that a regular backup has newer writes than the volumes.' ;;
+      *) echo "You have accepted the loss of these keyspaces: ${option#*=}" ;;
+    esac
+  done
+  [[ -z $chosen_backup$accepted && " ${volume_outcomes[*]:-} " != *' left-out '* ]] || echo '--forget-options takes your decisions back.'
+}
+
 describe_new_claim() {
   if lacks_target_claim; then echo ", which will be created with $(target_size)"; fi
+}
+
+# Otherwise no pod would start, and the nodes' claims would seem to be the cause.
+check_scratch_claim() {
+  local uid=''
+  [ -n "$scratch_claim" ] || return 0
+  read_object persistentvolumeclaim "$scratch_claim" uid=.metadata.uid
+  [ -n "$uid" ] || fail 2 "there is no claim $scratch_claim for --scratch" 'Create it, with room for a copy of one volume.'
 }
 
 # A missing right would otherwise show only when the cluster is half taken apart.
 check_rights() {
   local right missing=''
-  for right in {create,update,patch,delete}:configmaps patch:{kvclusters.kvorum.dev,persistentvolumes,secrets} list:secrets \
-    {create,delete}:pods {patch,delete}:{persistentvolumeclaims,kvrestores.kvorum.dev}; do
-    case $("${kubectl[@]}" auth can-i "${right%:*}" "${right#*:}" </dev/null 2>/dev/null) in no*) missing+="${missing:+, }${right/:/ }" ;; esac
+  for right in {list,create,update,patch,delete}' configmaps' 'patch '{kvclusters.kvorum.dev,persistentvolumes,secrets} 'list secrets' \
+    {create,delete}' pods' 'get pods --subresource=log' {create,patch,delete}' persistentvolumeclaims' \
+    {get,list,patch,delete}' kvrestores.kvorum.dev'; do
+    # shellcheck disable=SC2086 # a right has several words
+    case $("${kubectl[@]}" auth can-i $right </dev/null 2>/dev/null) in no*) missing+="${missing:+, }$right" ;; esac
   done
   [ -z "$missing" ] || fail 3 "you lack these rights in Kubernetes: $missing" 'Ask an administrator to run this command.'
 }

@@ -1,7 +1,24 @@
 # Runs kv in pods of the backup image. A pod is named after what it does, so a later run finds the pod that an earlier one has started.
 
-scratch_claim='' needs_chown=''
+scratch_claim='' needs_chown='' restore_image=''
 pod_exit_code='' pod_result=''
+
+pod_options='scratch image pull_secret run_as requests limits'
+
+# Each has a variable in the record. A run with other options would replace the pod that an earlier run has started.
+recall_pod_options() {
+  local name variable
+  for name in $pod_options; do
+    variable=option_$name
+    if take "--${name/_/-}"; then printf -v "$variable" %s "$value"; fi
+    [ -z "${!variable}" ] || prepend_option "--${name/_/-}=${!variable}"
+  done
+}
+
+forget_pod_options() {
+  local name
+  for name in $pod_options; do printf -v "option_$name" %s ''; done
+}
 
 # Only the image comes from the cluster's backups. The pods have to read the nodes' files, on the nodes' machines, and the keyspaces of the
 # engine memory need as much memory as they had in a node.
@@ -10,14 +27,27 @@ read_salvage_pod_settings() {
   local container="$at.containers[?(@.name==\"kvnode\")]"
   read_pod_settings
   read_object kvclusters.kvorum.dev "$cluster" registry=.spec.imageRegistry needs_chown=.spec.storage.chown tolerations=.spec.pod.tolerations \
-    node_selector=.spec.pod.nodeSelector node_affinity=.spec.pod.affinity.nodeAffinity own_policy=.spec.pod.imagePullPolicy
+    node_selector=.spec.pod.nodeSelector node_affinity=.spec.pod.affinity.nodeAffinity own_policy=.spec.pod.imagePullPolicy restore_image=.spec.backup.image
   read_object statefulset "$cluster" "node_context=$at.securityContext" "own_secrets=$at.imagePullSecrets" \
     "node_requests=$container.resources.requests" "node_limits=$container.resources.limits"
+  [ -n "$node_context" ] || read_node_settings_of_spec
+  image=${restore_image:-$image}
   image=${image:-${registry:-docker.io}/${default_image#docker.io/}} pull_policy=${pull_policy:-$own_policy}
   context=${node_context:-$context} pull_secrets=${pull_secrets:-$own_secrets} affinity=${node_affinity:+"{nodeAffinity: $node_affinity}"}
   if [ -n "$node_limits" ]; then requests=$(as_pairs "$node_requests") limits=$(as_pairs "$node_limits"); else limits+=,memory=1Gi; fi
   variables=${variables%]}
   variables="${variables:+$variables, }{name: MEMORY_BYTES, valueFrom: {resourceFieldRef: {resource: limits.memory}}}]"
+}
+
+# A cluster whose volumes were gone when it was applied has no StatefulSet. This sets the variables of read_salvage_pod_settings.
+read_node_settings_of_spec() {
+  local user='' has_platform_ids='' names='' name
+  read_object kvclusters.kvorum.dev "$cluster" user=.spec.pod.securityContext.runAsUser has_platform_ids=.spec.pod.platformIds \
+    'names=.spec.pod.imagePullSecrets[*]' node_requests=.spec.resources.requests node_limits=.spec.resources.limits
+  for name in $names; do own_secrets+="${own_secrets:+, }{name: $(quoted "$name")}"; done
+  own_secrets=${own_secrets:+[$own_secrets]}
+  [ "$has_platform_ids" != true ] || user=${user:-platform}
+  if [ -n "$user" ] && ! has --run-as; then prepend_option "--run-as=$user"; fi
 }
 
 # shellcheck disable=SC2016 # the pod's shell expands it
@@ -54,7 +84,8 @@ END
   done
 }
 
-# run_pod SPEC: prints the pod's log, and sets $pod_exit_code and $pod_result. They are empty if the pod doesn't start in time.
+# run_pod SPEC: prints the pod's log, and sets $pod_exit_code and $pod_result. They are empty if the pod doesn't start in time. The old
+# bootstrap record owns the pod, so Kubernetes deletes one that a suspended run creates beside the new cluster.
 run_pod() {
   local name uid='' selector=--selector=kvorum.dev/salvage=$cluster prefix=${cluster:0:40}
   name=${prefix%-}-salvage-$(checksum "$old_bootstrap" "$stopped_at" "$1")
@@ -67,6 +98,7 @@ kind: Pod
 metadata:
   name: $name
   labels: {app.kubernetes.io/name: kvorum-backup, app.kubernetes.io/instance: $(quoted "$cluster"), kvorum.dev/salvage: $(quoted "$cluster")}
+  ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: $cluster-bootstrap, uid: $(quoted "$old_bootstrap")}]
 spec:
 $1" "'kubectl kv salvage --help' lists the options that change the pod."
   await_pod "$name"

@@ -19,7 +19,7 @@ tokens=''              # SECRET:START for each Secret of a KVUser; see token_sta
 made_claim=''          # the claim that this command has created for the backups
 
 recorded_variables='phase old_bootstrap stopped_at accepted chosen_backup backups former_restore_from tokens made_claim url claim secret ca
-  account'
+  account option_scratch option_image option_pull_secret option_run_as option_requests option_limits'
 
 read_record() {
   local name fields=() rows='' volume outcome

@@ -32,7 +32,7 @@ save_volume() {
 # fail_in_pod PROBLEM [ADVICE...]
 fail_in_pod() {
   case $pod_exit_code:$pod_result in
-    2:*--skip-empty* | 2:) fail 3 "$1" "The image $image may be older than this plugin: --image names another one." "${@:2}" ;;
+    2:*--skip-empty* | 2:) fail 3 "$1" "The image $image may be older than this plugin. The restore needs a new one too: see spec.backup.image." ;;
     137:*) fail 3 "$1, because its pod was killed" 'If the pod lacked memory, add more, as in --limits=memory=4Gi' ;;
     *) fail 3 "$1; the lines above say why" "${@:2}" ;;
   esac
@@ -67,13 +67,14 @@ target_size() {
 
 # Sets $backups. It happens before the claims are released, while the user can still wake the old cluster or salvage one more volume.
 check_backups() {
-  local i ids='' arguments='backup, plan' word
+  local i ids='' arguments='backup, plan' word image=${restore_image:-$image} # the image that will restore them has to read them
+  local back='--forget-options takes back your earlier decisions, such as --leave-out and --restore.'
   local other="To begin with a regular backup instead, add --restore=ID. 'kubectl kv backup list' shows the ids."
   for ((i = 0; i < ${#volume_names[@]}; i++)); do
     if is_backup_id "${volume_outcomes[i]}"; then ids+=" ${volume_outcomes[i]}"; fi
   done
   ids=${chosen_backup:-${ids# }}
-  [ -n "$ids" ] || fail 3 "no volume of $cluster has data" "$other"
+  [ -n "$ids" ] || fail 3 "no volume of $cluster has data" "$other" "$back"
   for word in $ids $accepted; do arguments+=", $(quoted "$word")"; done
   echo 'Checking what the new cluster will have:'
   run_pod "$(pod_spec read "$pod_script" "$arguments, --in, $(target_place)")"
@@ -81,8 +82,8 @@ check_backups() {
     0) ;;
     '') fail 3 "the backups in $(describe_target) can't be checked" ;;
     8) fail 3 'the new cluster would lack data, and only you can decide whether that is acceptable' \
-      'To accept it, run this command again with the options that are named above.' "$other" ;;
-    *) fail_in_pod "these backups can't be restored: $ids" 'To go on without the backup of a claim, add --leave-out=CLAIM.' ;;
+      'To accept it, run this command again with the options that are named above.' "$other" "$back" ;;
+    *) fail_in_pod "these backups can't be restored: $ids" 'To go on without the backup of a claim, add --leave-out=CLAIM.' "$back" ;;
   esac
   [ -n "$backups" ] || read_object kvclusters.kvorum.dev "$cluster" former_restore_from=.spec.restoreFrom
   backups=${ids// /,}

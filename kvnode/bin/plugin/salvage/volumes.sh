@@ -71,22 +71,32 @@ apply_decisions() {
   for option in $given_accepted; do
     [[ "$accepted " == *" $option "* ]] || accepted+=" $option"
   done
-  chosen_backup=${given_backup:-$chosen_backup}
+  if has --incomplete --ignore-newer-backup; then chosen_backup=''; else chosen_backup=${given_backup:-$chosen_backup}; fi
+}
+
+forget_decisions() {
+  local i
+  for ((i = 0; i < ${#volume_names[@]}; i++)); do
+    if [ "${volume_outcomes[i]}" = left-out ]; then volume_outcomes[i]=''; fi
+  done
+  accepted='' chosen_backup=''
 }
 
 # A node has run, or may: its volume can have changed, and the user has decided on another situation.
 forget_salvages() {
   local i
-  forget_backups
+  forget_backups 'a node may have run since'
+  forget_decisions
   for ((i = 0; i < ${#volume_names[@]}; i++)); do volume_outcomes[i]=''; done
-  accepted='' chosen_backup=''
 }
 
-has_forgotten_backups=''
+why_salvaged_again=''
+
+# forget_backups REASON
 forget_backups() {
   local i
   for ((i = 0; i < ${#volume_names[@]}; i++)); do
-    if is_backup_id "${volume_outcomes[i]}"; then volume_outcomes[i]='' has_forgotten_backups=yes; fi
+    if is_backup_id "${volume_outcomes[i]}"; then volume_outcomes[i]='' why_salvaged_again=$1; fi
   done
 }
 

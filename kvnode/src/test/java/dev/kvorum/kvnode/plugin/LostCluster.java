@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The cluster "demo" of five nodes, of whose volumes only those of nodes 3 and 4 have data, and
@@ -28,6 +29,8 @@ import java.util.stream.IntStream;
  * command meets states that are half done. The volumes of the old nodes change whenever these run.
  */
 final class LostCluster {
+  static final String READY = "status: {conditions: [{type: Ready, status: 'True'}]}";
+
   private static final int NODES = 5;
   private static final String TOKEN = "b2xkLXRva2VuLW9mLXRoZS1hcHA=";
 
@@ -63,7 +66,7 @@ final class LostCluster {
     statefulSet = create("StatefulSet", "demo", "spec: {replicas: %d}", NODES);
     oldBootstrap = text(create("ConfigMap", "demo-bootstrap", "{}"), "/metadata/uid");
     create("KVRestore", "demo-initial", "{}");
-    create("Node", "machine", "status: {conditions: [{type: Ready, status: 'True'}]}");
+    create("Node", "machine", READY);
     create("PersistentVolumeClaim", "data-demo-2-0", "{}"); // of the cluster "demo-2"
     secret =
         create(
@@ -200,7 +203,10 @@ final class LostCluster {
     List<String> claims = claimsOf(pod);
     List<String> arguments =
         pod.at("/spec/containers/0/args").valueStream().map(JsonNode::asText).toList();
-    if (arguments.isEmpty()) {
+    String owner = text(pod, "/metadata/ownerReferences/0/uid");
+    if (!owner.isEmpty() && !owner.equals(text(bootstrap(), "/metadata/uid"))) {
+      kubernetes.remove(pod);
+    } else if (arguments.isEmpty()) {
       writes.computeIfPresent(volumeOf(claims.getFirst()), (_, count) -> count + 1);
     } else if (claims.stream().anyMatch(claim -> unmountable.contains(claim) || !isBound(claim))) {
       kubernetes.merge(
@@ -260,6 +266,7 @@ final class LostCluster {
     } else if (bootstrap().at("/metadata/annotations").has("kvorum.dev/awaits-restore")) {
       restore();
     } else {
+      nodePods().forEach(pod -> kubernetes.merge(pod, READY));
       report(NODES, "Settled", "");
     }
   }
@@ -298,10 +305,14 @@ final class LostCluster {
         message);
   }
 
-  private ObjectNode create(String kind, String name, String members, Object... values) {
+  ObjectNode create(String kind, String name, String members, Object... values) {
     ObjectNode object = yaml(members, values).put("kind", kind);
     object.withObject("/metadata").put("name", name);
     return kubernetes.create(object);
+  }
+
+  private Stream<ObjectNode> nodePods() {
+    return kubernetes.all("pod").stream().filter(pod -> name(pod).matches("demo-\\d"));
   }
 
   private ObjectNode bootstrap() {

@@ -58,7 +58,10 @@ class SalvageCommandTest {
     cluster.kubernetes.merge(cluster.kubernetes.find("node", "machine"), "status: null");
     assertChangesNothing(3, "taint node machine node.kubernetes.io/out-of-service", "--yes");
 
-    cluster.hasQuorum = true;
+    cluster.hasQuorum = true; // the last report of an operator that is lost with the machine
+    assertChangesNothing(3, "taint node machine", "--yes");
+
+    cluster.kubernetes.all("pod").forEach(pod -> cluster.kubernetes.merge(pod, LostCluster.READY));
     assertChangesNothing(3, "(?s)has a quorum.*lost-shards.md", "--yes");
 
     cluster.kubernetes.merge(cluster.resource, "spec: {hibernate: true}");
@@ -76,6 +79,35 @@ class SalvageCommandTest {
     assertStops("only you can decide", "--incomplete");
     assertEnded(run(NO_FAULT, "--without-keyspace=gone"), 0, "serves again");
     cluster.assertSalvaged(3);
+  }
+
+  @Test
+  void theLastDecisionCountsAndCanBeTakenBack() {
+    cluster.decisions.add("--incomplete");
+    assertStops("--forget-options", "--leave-out=data-demo-3", "--restore=20270101T000000Z-0000");
+    assertChangesNothing(0, "begins with the backup 2027", "--dry-run");
+    assertChangesNothing(0, "data-demo-3 .* may have data", "--dry-run", "--forget-options");
+    assertChangesNothing(2, "only one of them", "--incomplete", "--restore=20270101T000000Z-0000");
+    SalvageRun run = run(NO_FAULT, "--incomplete");
+    assertEnded(run, 0, "(?s)patch pv volume-2 volume-3 volume-4 volume-6 .*left out.*: volume-5");
+    cluster.assertSalvaged(3);
+  }
+
+  @Test
+  void aLaterRunKeepsTheOptionsOfThePodsAndSalvagesAgainForAnotherTarget() {
+    cluster.kubernetes.merge(cluster.resource, "spec: {backup: {target: {claimName: backups}}}");
+    cluster.decisions.add("--incomplete");
+    assertChangesNothing(2, "no claim room", "--yes", "--scratch=room");
+    cluster.create("PersistentVolumeClaim", "room", "{}");
+    assertStops("in another place", "--to=s3://other", "--limits=memory=4Gi", "--scratch=room");
+    SalvageRun run = run(NO_FAULT, "--claim=backups", "--incomplete");
+    assertEnded(run, 0, "because the target has changed");
+    assertTrue(
+        run.calls().stream()
+            .map(Call::input)
+            .anyMatch(pod -> pod.contains("memory: '4Gi'") && pod.contains("claimName: 'room'")));
+    assertFalse(run.output().contains("delete pvc"), "the regular backups go to that claim");
+    cluster.assertSalvaged();
   }
 
   @Test

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code kv backup} with real nodes. */
 @Tag("process")
@@ -150,16 +152,21 @@ class BackupProcessTest {
     }
   }
 
-  @Test
-  void aDiskThatIsOlderThanTheLastBackupIsNotTheLatest() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"create", "create --incremental"})
+  void aDiskThatIsOlderThanTheLastBackupIsNotTheLatest(String create) throws Exception {
     try (var cluster = start("nodes", 3)) {
+      kv(cluster, "keyspaces", "set", "default", "--history=1h", "--history-keeps=renewals");
       kv(cluster, "keyspaces", "create", "gone", "--shards", "1");
       kv(cluster, "keyspaces", "drop", "gone", "--yes");
       kv(cluster, "put", "early", "v");
       Typed.with("KVORUM_ENDPOINTS", "127.0.0.1:" + cluster.clientPort(2)).run("get", "early");
+      kv(cluster, "backup", "create", "--to", backups());
       cluster.kill(2);
       kv(cluster, "put", "--timeout", "60s", "late", "v");
-      String newer = kv(cluster, "backup", "create", "--to", backups()).split(" ", -1)[1];
+      String newer =
+          kv(cluster, "backup %s --to %s".formatted(create, backups()).split(" "))
+              .split(" ", -1)[1];
       String said = kv(cluster, salvage(cluster.data(2)));
       assertTrue(said.endsWith("left out: gone~1 (dropped)\n"), said);
       assertFails(

@@ -115,7 +115,12 @@ class QuorumLossTest {
                 },
                 this::decideAndSalvage);
         pasteAdvice("patch pv|delete configmap");
-        loss.awaitDeleted(oldVolumes);
+        assertEquals(
+            2,
+            oldVolumes.stream()
+                .filter(printed.substring(printed.indexOf("were left out"))::contains)
+                .count(),
+            printed);
       } finally {
         machines.mend();
         for (String machine : lostMachines) {

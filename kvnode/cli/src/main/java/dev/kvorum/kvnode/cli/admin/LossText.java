@@ -162,6 +162,12 @@ record LossText(LossInfo loss, Optional<SurvivorInfo> survivors) {
     return String.join("\n", lines);
   }
 
+  /** An export fails altogether if one shard doesn't answer. */
+  private boolean isExportPossible() {
+    return loss.shards().stream()
+        .allMatch(shard -> !shard.phase().matches("lost|replacing") && !copiesOf(shard).isEmpty());
+  }
+
   private String wayToGoOn(String name) {
     String recover = "kv keyspaces recover " + name;
     if (plan().filter(SurvivorText::hasSources).isPresent()) {
@@ -184,6 +190,9 @@ record LossText(LossInfo loss, Optional<SurvivorInfo> survivors) {
           .formatted(recover, giveUpOptions());
     }
     if (survivors.filter(SurvivorInfo::leaderless).isPresent()) {
+      if (!isExportPossible()) {
+        return "To keep the keys of the surviving replicas, salvage their disks and restore them with --incomplete, as the page below says.";
+      }
       return """
           To keep the keys of the surviving replicas, stop the keyspace's writers, and run:
             kv export --keyspace %1$s --r one --output saved.ndjson

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
       "  kv backup plan 20261229T020000Z-5f0c 20261229T020100Z-77d1 --in /backups",
       "",
       "Run it on salvaged disks before you give up the old cluster. The exit code is 8 if the",
-      "restore would lack something that no option accepts."
+      "restore would lack something that you haven't accepted."
     })
 final class BackupPlan implements Callable<Integer> {
 

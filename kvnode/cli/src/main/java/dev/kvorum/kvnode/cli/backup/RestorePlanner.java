@@ -213,8 +213,8 @@ record RestorePlanner(
   }
 
   /**
-   * The last regular backup, if it has writes that the salvaged disks lack. A salvage has the date
-   * of its run, but its node may have been down for days before.
+   * The last regular backup or increment, if it has writes that the salvaged disks lack. A salvage
+   * has the date of its run, but its node may have been down for days before.
    */
   Optional<Manifest> newerBackup(RestorePlan plan) {
     Manifest first = plan.sources().getFirst().manifest();
@@ -223,10 +223,12 @@ record RestorePlanner(
     }
     String name = plan.keyspace().name();
     return catalog
-        .backups(first.cluster())
-        .filter(each -> each.isVerified() && each.has(name) && !each.manifest().isSalvage())
+        .search(
+            first.cluster(),
+            BackupTarget.END,
+            _ -> true,
+            each -> each.isVerified() && each.has(name) && !each.manifest().isSalvage())
         .map(RestorePoint::manifest)
-        .findFirst()
         .filter(cut -> plan.isBehind(cut.contents(name).keyspace()));
   }
 

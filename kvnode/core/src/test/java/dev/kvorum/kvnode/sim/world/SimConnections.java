@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The other processes that one is connected with, and the addresses at which it knows them. */
 final class SimConnections {
@@ -68,9 +69,12 @@ final class SimConnections {
     self.admission().disconnected(node);
   }
 
-  /** Both ends lose the connection. They connect again, and learn why they are refused. */
+  /**
+   * Both ends lose their connections, whoever has opened them. They connect again, and learn why
+   * they are refused.
+   */
   void close(Predicate<SimProcess> unwanted) {
-    for (SimProcess other : List.copyOf(open)) {
+    for (SimProcess other : Stream.concat(open.stream(), accepted.values().stream()).toList()) {
       if (unwanted.test(other)) {
         open.remove(other);
         other.connections().open.remove(self);

@@ -56,7 +56,7 @@ record SecurityConditions(
     if (!(certificates instanceof CertificateState.Usable(var expiry, _))) {
       return Optional.empty();
     }
-    boolean caFirst = expiry.ca().isBefore(expiry.certificate());
+    boolean caFirst = !expiry.ca().isAfter(expiry.certificate());
     Instant end = caFirst ? expiry.ca() : expiry.certificate();
     Duration left = Duration.between(now, end);
     return left.compareTo(WARNING) > 0

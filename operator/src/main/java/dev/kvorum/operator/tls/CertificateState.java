@@ -20,6 +20,6 @@ public sealed interface CertificateState {
   /** No node could start with the Secret, or the operator can't read it. */
   record Unusable(Step.Refuse why) implements CertificateState {}
 
-  /** When the certificate and its CA expire. */
+  /** The earliest end on the whole chain of the certificate, and the earliest among its CAs. */
   record Expiry(Instant certificate, Instant ca) {}
 }

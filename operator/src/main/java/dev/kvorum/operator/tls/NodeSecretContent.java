@@ -1,5 +1,6 @@
 package dev.kvorum.operator.tls;
 
+import dev.kvorum.client.tls.CertificatePath;
 import dev.kvorum.client.tls.NodeTrust;
 import dev.kvorum.operator.model.ObjectNames;
 import java.security.cert.X509Certificate;
@@ -18,6 +19,7 @@ record NodeSecretContent(
     CertifiedKey identity,
     List<X509Certificate> cas,
     X509Certificate issuer,
+    CertificateState.Expiry expiry,
     boolean suitsOldNodes) {
 
   /**
@@ -28,15 +30,10 @@ record NodeSecretContent(
     CertifiedKey identity = CertifiedKey.of(files);
     List<X509Certificate> cas =
         Pem.certificates(ObjectNames.CA_KEY, files.getOrDefault(ObjectNames.CA_KEY, ""));
-    return new NodeSecretContent(
-        identity,
-        cas,
-        TrustCheck.verify(new NodeTrust(cas, name), identity.chain(), now),
-        identity.suitsOldNodes(files));
-  }
-
-  CertificateState.Expiry expiry() {
-    return new CertificateState.Expiry(
-        identity.certificate().getNotAfter().toInstant(), issuer.getNotAfter().toInstant());
+    var trust = new NodeTrust(cas, name);
+    X509Certificate issuer = TrustCheck.verify(trust, identity.chain(), now);
+    CertificatePath path = TrustCheck.path(trust, identity.chain());
+    var expiry = new CertificateState.Expiry(path.end(), path.caEnd());
+    return new NodeSecretContent(identity, cas, issuer, expiry, identity.suitsOldNodes(files));
   }
 }

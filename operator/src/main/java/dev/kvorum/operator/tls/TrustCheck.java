@@ -1,5 +1,6 @@
 package dev.kvorum.operator.tls;
 
+import dev.kvorum.client.tls.CertificatePath;
 import dev.kvorum.client.tls.NodeTrust;
 import dev.kvorum.client.tls.NodeTrustException;
 import java.security.cert.CertificateException;
@@ -9,6 +10,9 @@ import java.util.List;
 
 /** Applies {@link NodeTrust}. Unlike a node, the operator also refuses what has expired. */
 final class TrustCheck {
+
+  private static final String NO_CHAIN =
+      "no valid chain leads from the certificate to a CA of ca.crt";
 
   private TrustCheck() {}
 
@@ -20,9 +24,14 @@ final class TrustCheck {
     try {
       ca = trust.checkAt(chain, now);
     } catch (NodeTrustException e) {
+      if (e.rule() == NodeTrustException.Rule.TRUSTED_CA) {
+        for (X509Certificate each : path(trust, chain).certificates()) {
+          checkDates("the CA " + each.getSubjectX500Principal(), each, now);
+        }
+      }
       throw CertificateProblem.unusable(
           switch (e.rule()) {
-            case TRUSTED_CA -> "no valid chain leads from the certificate to a CA of ca.crt";
+            case TRUSTED_CA -> NO_CHAIN;
             case CLUSTER_NAME -> "the certificate lacks the DNS name " + trust.name();
             case BOTH_USAGES -> "the certificate needs both usages, server auth and client auth";
           });
@@ -31,6 +40,16 @@ final class TrustCheck {
     }
     checkDates("the certificate's CA", ca, now);
     return ca;
+  }
+
+  /** Finds the path whatever the date is. */
+  static CertificatePath path(NodeTrust trust, List<X509Certificate> chain)
+      throws CertificateProblem {
+    try {
+      return trust.longestPath(chain);
+    } catch (CertificateException e) {
+      throw CertificateProblem.unusable(NO_CHAIN);
+    }
   }
 
   private static void checkDates(String what, X509Certificate certificate, Instant now)

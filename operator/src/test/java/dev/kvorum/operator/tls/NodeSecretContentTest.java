@@ -101,6 +101,17 @@ class NodeSecretContentTest {
   }
 
   @Test
+  void anIntermediateCaEndsTheCertificate() throws Exception {
+    Map<String, String> files = ca.issueByIntermediate(TLS_NAME, 5);
+    Instant now = Instant.now();
+    CertificateState.Expiry expiry = NodeSecretContent.of(files, TLS_NAME, now).expiry();
+    assertEquals(4, Duration.between(now, expiry.ca()).toDays());
+    assertEquals(expiry.ca(), expiry.certificate());
+    String problem = problem(files, now.plus(Duration.ofDays(6)));
+    assertTrue(problem.contains("CN=intermediate expired at " + expiry.ca()), problem);
+  }
+
+  @Test
   void keyLeavesNoTraceInProblemsOrText() throws Exception {
     String line = good.get("tls.key").lines().skip(1).findFirst().orElseThrow();
     for (String file : new String[] {"tls.crt", "ca.crt"}) {

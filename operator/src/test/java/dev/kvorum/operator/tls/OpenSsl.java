@@ -89,6 +89,19 @@ public final class OpenSsl {
     return files;
   }
 
+  /** The files of a certificate for 30 days, whose issuer is an intermediate CA. */
+  Map<String, String> issueByIntermediate(String name, int caDays) throws IOException {
+    String root = Files.readString(folder.resolve("ca.crt"));
+    var intermediate = new OpenSsl(folder);
+    intermediate.run(
+        "req -x509 -key ca.key -CA ../ca.crt -CAkey ../ca.key -subj /CN=intermediate -out ca.crt -days "
+            + caDays);
+    Map<String, String> files = intermediate.issue(name, KeyFormat.P256_SEC1, 30);
+    files.put("tls.crt", files.get("tls.crt") + files.get("ca.crt"));
+    files.put("ca.crt", root);
+    return files;
+  }
+
   public static Map<String, String> withRootFirst(Map<String, String> files) {
     Map<String, String> changed = new TreeMap<>(files);
     changed.put("tls.crt", files.get("ca.crt") + files.get("tls.crt"));

@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.Date;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides whether a certificate is that of a node: a trusted CA has signed it, and it has the
@@ -34,6 +35,32 @@ public record NodeTrust(List<X509Certificate> cas, String name) {
    */
   public X509Certificate check(List<X509Certificate> chain) throws CertificateException {
     return checkAt(chain, commonTime(chain));
+  }
+
+  /**
+   * The path that lasts longest, whatever the date. A chain may offer several, for example with an
+   * intermediate CA and its renewal, and may have expired certificates that no path needs.
+   */
+  public CertificatePath longestPath(List<X509Certificate> chain) throws CertificateException {
+    CertificatePath longest = pathAt(chain, commonTime(chain));
+    for (X509Certificate certificate : chain) {
+      Instant end = certificate.getNotAfter().toInstant();
+      if (end.isAfter(longest.end()) && hasPathAt(chain, end)) {
+        CertificatePath other = pathAt(chain, end);
+        longest = other.end().isAfter(longest.end()) ? other : longest;
+      }
+    }
+    return longest;
+  }
+
+  /** Whether certificates that are valid at that time lead to a trusted CA. */
+  public boolean hasPathAt(List<X509Certificate> chain, Instant time) {
+    try {
+      pathAt(chain, time);
+      return true;
+    } catch (CertificateException noPath) {
+      return false;
+    }
   }
 
   /** Checks the certificate of a client, which has to be valid now. */
@@ -63,7 +90,7 @@ public record NodeTrust(List<X509Certificate> cas, String name) {
     if (!isValidAt(chain.get(0), time)) {
       throw new CertificateException("the certificate ends before it begins");
     }
-    X509Certificate ca = issuer(chain, time);
+    X509Certificate ca = pathAt(chain, time).trustedCa();
     List<String> names = names(chain.get(0));
     if (names.stream().noneMatch(name::equalsIgnoreCase)) {
       throw new NodeTrustException(
@@ -79,7 +106,7 @@ public record NodeTrust(List<X509Certificate> cas, String name) {
     return ca;
   }
 
-  private X509Certificate issuer(List<X509Certificate> chain, Instant time)
+  private CertificatePath pathAt(List<X509Certificate> chain, Instant time)
       throws CertificateException {
     var target = new X509CertSelector();
     target.setCertificate(chain.get(0));
@@ -93,7 +120,11 @@ public record NodeTrust(List<X509Certificate> cas, String name) {
       parameters.addCertStore(
           CertStore.getInstance("Collection", new CollectionCertStoreParameters(chain)));
       var path = (PKIXCertPathBuilderResult) CertPathBuilder.getInstance("PKIX").build(parameters);
-      return path.getTrustAnchor().getTrustedCert();
+      return new CertificatePath(
+          Stream.concat(
+                  path.getCertPath().getCertificates().stream().map(X509Certificate.class::cast),
+                  Stream.of(path.getTrustAnchor().getTrustedCert()))
+              .toList());
     } catch (GeneralSecurityException e) {
       throw new NodeTrustException(
           Rule.TRUSTED_CA,

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Logs each change of a node's certificate and CAs, and warns before the certificate expires. */
+/**
+ * Logs each change of a node's certificate and CAs, and warns before the certificate or one of its
+ * CAs expires.
+ */
 final class CertificateLog {
 
   private static final System.Logger LOG = System.getLogger(CertificateLog.class.getName());
@@ -19,6 +22,7 @@ final class CertificateLog {
   private List<X509Certificate> cas = List.of();
   private Optional<X509Certificate> presented = Optional.empty();
   private Optional<X509Certificate> waiting = Optional.empty();
+  private Optional<X509Certificate> watched = Optional.empty();
   private boolean wasValid = true;
   private Instant nextWarning = Instant.MIN;
 
@@ -46,12 +50,14 @@ final class CertificateLog {
               .formatted(describe(newest), rotation.newestShownFrom()));
       waiting = Optional.of(newest);
     }
-    warn(current, now);
+    warn(rotation.presented(), now);
   }
 
-  private void warn(X509Certificate certificate, Instant now) {
+  private void warn(NodeCertificates files, Instant now) {
+    X509Certificate certificate = files.weakestAt(now);
     boolean isValid = NodeTrust.isValidAt(certificate, now);
-    if (isValid != wasValid) {
+    if (isValid != wasValid || !watched.equals(Optional.of(certificate))) {
+      watched = Optional.of(certificate);
       wasValid = isValid;
       nextWarning = Instant.MIN;
     }
@@ -63,9 +69,9 @@ final class CertificateLog {
     LOG.log(
         Level.WARNING,
         isValid
-            ? "certificate expires soon " + describe(certificate)
-            : "certificate %s: nodes go on, but clients of the TLS ports refuse it"
-                .formatted(NodeTrust.whyInvalid(certificate, now)));
+            ? files.nameOf(certificate) + " expires soon " + describe(certificate)
+            : "%s %s: nodes go on, but clients of the TLS ports refuse it"
+                .formatted(files.nameOf(certificate), NodeTrust.whyInvalid(certificate, now)));
   }
 
   /** As openssl prints it. */

@@ -96,11 +96,10 @@ public final class LiveTls {
 
   public CertificateStatus status() {
     NodeCertificates presented = rotation.presented();
-    X509Certificate certificate = presented.identity().certificate();
     return new CertificateStatus(
-        CertificateLog.serial(certificate),
-        certificate.getNotAfter().toInstant(),
-        presented.issuer().getNotAfter().toInstant(),
+        CertificateLog.serial(presented.identity().certificate()),
+        presented.path().end(),
+        presented.path().caEnd(),
         problem);
   }
 
@@ -124,12 +123,18 @@ public final class LiveTls {
   /** If neither certificate is valid, the clock may be wrong: then the newer one is taken. */
   private NodeCertificates check(KeyFiles.Content content, Instant now) throws TlsFileException {
     NodeCertificates files = NodeCertificates.of(content, settings.name());
-    if (!files.identity().isValidAt(now) && rotation.presented().identity().isValidAt(now)) {
+    if (!isValidAt(files, now) && isValidAt(rotation.presented(), now)) {
+      X509Certificate invalid = files.weakestAt(now);
       throw new TlsFileException(
           content.certificate().path(),
-          "has a certificate that " + NodeTrust.whyInvalid(files.identity().certificate(), now));
+          "has a %s that %s".formatted(files.nameOf(invalid), NodeTrust.whyInvalid(invalid, now)));
     }
     return files;
+  }
+
+  private boolean isValidAt(NodeCertificates files, Instant now) {
+    return files.identity().isValidAt(now)
+        && new NodeTrust(files.cas(), settings.name()).hasPathAt(files.identity().chain(), now);
   }
 
   private static List<TrustedCa> remembered(TrustedCaFile caFile) {

@@ -41,7 +41,7 @@ public final class TestCa {
   private static final Duration YEAR = Duration.ofDays(365);
 
   private final X500Name subject;
-  private final KeyPair keys = keys("EC");
+  private final KeyPair keys;
   private final X509Certificate certificate;
 
   /** The PEM of this CA and of those above it, without the root. */
@@ -56,14 +56,18 @@ public final class TestCa {
   }
 
   public TestCa(String name) {
-    this(name, Optional.empty());
+    this(name, Instant.now().plus(YEAR.multipliedBy(9)));
   }
 
-  private TestCa(String name, Optional<TestCa> parent) {
-    subject = new X500Name("CN=" + name);
+  public TestCa(String name, Instant notAfter) {
+    this(new X500Name("CN=" + name), keys("EC"), Optional.empty(), notAfter);
+  }
+
+  private TestCa(X500Name subject, KeyPair keys, Optional<TestCa> parent, Instant notAfter) {
+    this.subject = subject;
+    this.keys = keys;
     TestCa signer = parent.orElse(this);
-    Instant now = Instant.now();
-    var builder = signer.builder(subject, keys, now.minus(YEAR), now.plus(YEAR.multipliedBy(9)));
+    var builder = signer.builder(subject, keys, Instant.now().minus(YEAR), notAfter);
     try {
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
     } catch (IOException e) {
@@ -74,7 +78,16 @@ public final class TestCa {
   }
 
   public TestCa intermediate(String name) {
-    return new TestCa(name, Optional.of(this));
+    return intermediate(name, Instant.now().plus(YEAR.multipliedBy(9)));
+  }
+
+  public TestCa intermediate(String name, Instant notAfter) {
+    return new TestCa(new X500Name("CN=" + name), keys("EC"), Optional.of(this), notAfter);
+  }
+
+  /** Another certificate for the name and the key of an intermediate CA. */
+  public TestCa reissue(TestCa intermediate, Instant notAfter) {
+    return new TestCa(intermediate.subject, intermediate.keys, Optional.of(this), notAfter);
   }
 
   public X509Certificate certificate() {

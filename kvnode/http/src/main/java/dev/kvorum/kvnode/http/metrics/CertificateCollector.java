@@ -21,7 +21,7 @@ final class CertificateCollector extends Collector {
     return List.of(
         new GaugeMetricFamily(
                 "kvorum_certificate_expiry_timestamp_seconds",
-                "When the certificate that the node shows expires, and its CA.",
+                "The earliest end on the chain of the node's certificate, and among its CAs.",
                 List.of("certificate"))
             .addMetric(List.of("node"), (double) status.notAfter().getEpochSecond())
             .addMetric(List.of("ca"), (double) status.caNotAfter().getEpochSecond()),

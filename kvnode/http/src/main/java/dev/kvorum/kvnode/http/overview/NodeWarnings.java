@@ -149,7 +149,7 @@ record NodeWarnings(Overview overview, Runbook runbook) {
     String text =
         "The %s of %s %s."
             .formatted(
-                millis == certificate.expiresInMillis() ? "certificate" : "CA",
+                millis == certificate.caExpiresInMillis() ? "CA" : "certificate",
                 node.name(),
                 millis > 0 ? "expires in " + Wording.duration(millis) : "has expired");
     return Optional.of(

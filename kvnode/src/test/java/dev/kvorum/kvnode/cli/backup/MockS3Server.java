@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.cli.backup;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
@@ -18,7 +19,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
 /** Records requests on loopback, and gives all the same answer: at first an empty listing. */
-final class MockS3Server implements AutoCloseable {
+public final class MockS3Server implements AutoCloseable {
 
   record Request(String path, Headers headers) {}
 
@@ -31,14 +32,16 @@ final class MockS3Server implements AutoCloseable {
     this.server = server;
     server.bind(new InetSocketAddress("127.0.0.1", 0), 0);
     server.createContext("/", this::handle);
+    server.setExecutor(Thread::startVirtualThread);
     server.start();
   }
 
-  static MockS3Server plain() throws IOException {
+  public static MockS3Server plain() throws IOException {
     return new MockS3Server(HttpServer.create());
   }
 
-  static MockS3Server secure(TestCa.Issued issued) throws IOException, GeneralSecurityException {
+  public static MockS3Server secure(TestCa.Issued issued)
+      throws IOException, GeneralSecurityException {
     char[] password = {};
     KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, null);
@@ -58,11 +61,17 @@ final class MockS3Server implements AutoCloseable {
     body = newBody;
   }
 
+  /** From now on this handler answers, and nothing is recorded. */
+  public void answerBy(HttpHandler handler) {
+    server.removeContext("/");
+    server.createContext("/", handler);
+  }
+
   int port() {
     return server.getAddress().getPort();
   }
 
-  String url() {
+  public String url() {
     return (server instanceof HttpsServer ? "https" : "http") + "://127.0.0.1:" + port();
   }
 

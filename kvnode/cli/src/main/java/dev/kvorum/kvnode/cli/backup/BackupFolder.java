@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.access.Sha256;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -37,8 +38,16 @@ record BackupFolder(BackupTarget target, Optional<BackupKey> key, BackupName nam
 
   /** Reads the mark first, as it is written last. */
   RestorePoint point() throws IOException {
-    ObjectNode mark = mark();
-    Optional<byte[]> file = target.get(name.path(MANIFEST));
+    ObjectNode mark = Manifest.JSON.createObjectNode();
+    try {
+      mark = mark();
+      return point(mark, target.get(name.path(MANIFEST)));
+    } catch (ArchivedException e) {
+      return new RestorePoint(this, mark, "", false, Optional.empty(), Optional.of(e));
+    }
+  }
+
+  private RestorePoint point(ObjectNode mark, Optional<byte[]> file) {
     String sha256 = file.map(BackupFolder::sha256).orElse("");
     Optional<String> needed = file.flatMap(BackupKey::fingerprintOf);
     try {
@@ -53,6 +62,15 @@ record BackupFolder(BackupTarget target, Optional<BackupKey> key, BackupName nam
       return new RestorePoint(
           this, mark, sha256, needed.isPresent(), Optional.empty(), Optional.of(e));
     }
+  }
+
+  /** A lifecycle rule may leave small objects alone, so this tries the largest part. */
+  boolean hasArchivedParts(Manifest manifest) throws IOException {
+    Optional<Manifest.Part> largest =
+        manifest.keyspaces().stream()
+            .flatMap(contents -> contents.parts().stream())
+            .max(Comparator.comparingLong(Manifest.Part::bytes));
+    return largest.isPresent() && target.isArchived(name.path(largest.get().name()));
   }
 
   private void checkKey(Optional<String> needed) {

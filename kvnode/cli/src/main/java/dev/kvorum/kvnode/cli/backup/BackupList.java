@@ -85,7 +85,7 @@ final class BackupList implements Callable<Integer> {
     ObjectNode result = Manifest.JSON.createObjectNode().put("backups", 0);
     if (isLatest || before.isPresent()) {
       RestorePoint chosen = one(catalog, warnings);
-      add(chosen, chosen.state());
+      add(chosen, catalog.isArchived(chosen.name()) ? RestorePoint.ARCHIVED : chosen.state());
       result.put("id", chosen.id());
     } else {
       addAll(catalog);
@@ -190,7 +190,9 @@ final class BackupList implements Callable<Integer> {
           .put("state", state)
           .put("unreadable", why);
       table.row(point.id(), shortCluster, state, "?", "?", "?", "?");
-      commandEnvironment.err().println(why);
+      if (!point.isManifestArchived()) { // a bucket may have hundreds, and their state says it
+        commandEnvironment.err().println(why);
+      }
       return;
     }
     Manifest manifest = point.manifest();

@@ -106,8 +106,9 @@ record BackupRepository(
   }
 
   private void writeNote(BackupName name) throws IOException {
-    if (target.get(damageNote(name)).isEmpty()) {
-      target.put(damageNote(name), new byte[] {'\n'});
+    String note = damageNote(name);
+    if (!target.isArchived(note) && target.get(note).isEmpty()) {
+      target.put(note, new byte[] {'\n'});
     }
   }
 
@@ -133,7 +134,8 @@ record BackupRepository(
       err.println("deleted " + what);
     }
     for (BackupName noted : catalog().index().suspects(newest.cluster())) {
-      if (!folder(noted).point().isDamaged()) {
+      RestorePoint point = folder(noted).point();
+      if (!point.isDamaged() && !point.isManifestArchived()) {
         target.delete(damageNote(noted));
       }
     }

@@ -16,11 +16,16 @@ public interface BackupTarget extends AutoCloseable {
   /** When it returns, the whole file is durable. Before, a reader finds none, or the former one. */
   void put(String path, byte[] content) throws IOException;
 
-  /** Empty if there is no such file. */
+  /**
+   * Empty if there is no such file.
+   *
+   * @throws ArchivedException if the file is in an archive class
+   */
   Optional<byte[]> get(String path) throws IOException;
 
   /**
-   * The paths of the files below a folder, in those of its entries whose names are in a range.
+   * The paths of the files below a folder, in those of its entries whose names are in a range. They
+   * may come in any order.
    *
    * @param folder ends with {@code /}
    * @param to the first name after the range
@@ -36,6 +41,11 @@ public interface BackupTarget extends AutoCloseable {
 
   /** Does nothing if there is no such file. */
   void delete(String path) throws IOException;
+
+  /** Whether {@link #get} would find the file archived. It doesn't fetch the whole file. */
+  default boolean isArchived(String path) throws IOException {
+    return false;
+  }
 
   /** Whether somebody has put a symbolic link in the place of this file. */
   default boolean isLink(String path) {

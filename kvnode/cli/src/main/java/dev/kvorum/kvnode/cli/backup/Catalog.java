@@ -47,6 +47,9 @@ record Catalog(String url, Index index, Instant now) {
 
     Stream<RestorePoint> points(List<BackupName> names);
 
+    /** Those of some points whose mark, manifest or parts are in an archive class. */
+    List<BackupName> archived(List<BackupName> names);
+
     /** The points that were noted as damaged, or were read so. */
     List<BackupName> suspects(String cluster);
 
@@ -172,6 +175,10 @@ record Catalog(String url, Index index, Instant now) {
         .findFirst();
   }
 
+  boolean isArchived(BackupName name) {
+    return !index.archived(List.of(name)).isEmpty();
+  }
+
   boolean isFuture(BackupName name) {
     return !name.isBefore(now.plus(CLOCK_SKEW_MAX));
   }
@@ -203,9 +210,16 @@ record Catalog(String url, Index index, Instant now) {
         .toList();
   }
 
-  /** Goes through points from the oldest on. One whose parent is damaged or missing is damaged. */
+  /**
+   * Goes through points from the oldest on. One whose parent is damaged or missing is damaged, and
+   * one whose parent is archived is archived.
+   */
   void forEachWithState(List<BackupName> names, BiConsumer<RestorePoint, String> action) {
     Set<String> damaged = new HashSet<>();
+    Set<String> archived = new HashSet<>();
+    index
+        .archived(newestFirst(names.stream().flatMap(name -> Stream.of(name, name.full()))))
+        .forEach(name -> archived.add(name.id()));
     points(names)
         .forEach(
             point -> {
@@ -216,7 +230,11 @@ record Catalog(String url, Index index, Instant now) {
                   || point.matches(manifest -> manifest.parents().anyMatch(isLost))) {
                 damaged.add(point.id());
               }
-              action.accept(point, damaged.contains(point.id()) ? "damaged" : point.state());
+              if (point.matches(manifest -> manifest.parents().anyMatch(archived::contains))) {
+                archived.add(point.id());
+              }
+              String state = archived.contains(point.id()) ? RestorePoint.ARCHIVED : point.state();
+              action.accept(point, damaged.contains(point.id()) ? "damaged" : state);
             });
   }
 

@@ -10,7 +10,9 @@ import java.util.stream.Stream;
  */
 record IncrementBase(Catalog catalog, BackupName backup, List<BackupName> increments) {
   /**
-   * The newest verified backup of a cluster that is of all keyspaces, or has the named ones.
+   * The newest verified backup of a cluster that is of all keyspaces, or has the named ones. There
+   * is none if that backup is archived, because a new increment must be restorable at once. An
+   * older backup is no substitute: {@link Catalog} doesn't look for new increments there.
    *
    * @param keyspaces none for all
    * @param key without one, it fails at an encrypted backup
@@ -24,21 +26,23 @@ record IncrementBase(Catalog catalog, BackupName backup, List<BackupName> increm
             .filter(
                 each ->
                     key.isEmpty() && each.isEncrypted()
-                        || each.isVerified()
+                        || each.mayBeVerified()
                             && !catalog.isFuture(each.name())
-                            && each.matches(manifest -> covers(manifest, keyspaces)))
+                            && (each.isManifestArchived()
+                                || each.matches(manifest -> covers(manifest, keyspaces))))
             .findFirst();
-    if (found.isEmpty()) {
+    if (found.isEmpty() || catalog.isArchived(found.get().name())) {
       return Optional.empty();
     }
     BackupName backup = found.get().opened().name();
-    return Optional.of(
-        new IncrementBase(
-            catalog,
-            backup,
-            catalog.finishedIncrements(backup).stream()
-                .filter(name -> !catalog.isFuture(name))
-                .toList()));
+    List<BackupName> increments =
+        catalog.finishedIncrements(backup).stream()
+            .filter(name -> !catalog.isFuture(name))
+            .toList();
+    // A lifecycle rule for increments alone archives the oldest one first.
+    return !increments.isEmpty() && catalog.isArchived(increments.getLast())
+        ? Optional.empty()
+        : Optional.of(new IncrementBase(catalog, backup, increments));
   }
 
   private static boolean covers(Manifest manifest, List<String> keyspaces) {

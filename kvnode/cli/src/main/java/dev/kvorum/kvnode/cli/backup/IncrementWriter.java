@@ -25,7 +25,10 @@ record IncrementWriter(VerifiedBackupWriter writer, BackupClient admin, long byt
     Optional<IncrementBase> base =
         IncrementBase.find(repository.catalog(), cluster, keyspaces, repository.key());
     if (base.isEmpty()) {
-      writer.err().println("there is no verified backup to follow yet, so this one is a full one");
+      writer
+          .err()
+          .println(
+              "there is no verified backup to follow yet, or it is archived, so this one is a full one");
     }
     CutScope scope =
         base.isEmpty() ? ClusterCut.wholeScope(keyspaces) : ClusterCut.incrementScope(keyspaces);

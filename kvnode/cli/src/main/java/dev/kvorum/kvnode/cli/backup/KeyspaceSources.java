@@ -152,7 +152,7 @@ record KeyspaceSources(
     }
     if (!skipped.isEmpty()) {
       warn(
-          "%s may have keyspace %s, but is damaged, unverified or unreadable"
+          "%s may have keyspace %s, but is damaged, unverified, archived or unreadable"
               .formatted(skipped.getFirst().describe(), keyspace));
     }
     return Optional.empty();

@@ -88,13 +88,19 @@ record PointChoice(Catalog catalog, Consumer<String> warn) {
     // By their ids alone, which have no milliseconds: another cluster may have another key.
     String others =
         describe(
-            clusters, BackupName.moment(begun), RestorePoint::isVerified, "%2$s of cluster %1$s");
+            clusters,
+            BackupName.moment(begun),
+            RestorePoint::mayBeVerified,
+            "%2$s of cluster %1$s");
     throw clusters.size() > 1 && !others.isEmpty()
         ? severalClusters("Name the last point of the right one in place of the time: ", others)
         : notFound("verified backup from before " + time, whatThereIs());
   }
 
-  /** One from the future counts only if there is no other. */
+  /**
+   * One from the future counts only if there is no other. An archived point counts, and fails when
+   * it is opened: the store can bring it back, so nobody needs to settle for older data.
+   */
   private Optional<KeyspaceSources> last(
       String cluster, String before, Predicate<RestorePoint> counts) {
     List<BackupName> future = new ArrayList<>();
@@ -108,7 +114,7 @@ record PointChoice(Catalog catalog, Consumer<String> warn) {
               if (!point.exists() || !counts.test(point)) {
                 return false;
               }
-              if (point.isVerified() && !catalog.isFuture(point.name())) {
+              if (point.mayBeVerified() && !catalog.isFuture(point.name())) {
                 return true;
               }
               (catalog.isFuture(point.name()) ? future : unsound).add(point.name());
@@ -116,7 +122,7 @@ record PointChoice(Catalog catalog, Consumer<String> warn) {
             });
     found.ifPresent(point -> passOver(future, point));
     Optional<RestorePoint> taken =
-        found.or(() -> catalog.points(future).filter(RestorePoint::isVerified).findFirst());
+        found.or(() -> catalog.points(future).filter(RestorePoint::mayBeVerified).findFirst());
     taken.ifPresent(point -> passOver(unsound, point));
     Optional<RestorePoint> meant =
         catalog.points(unsound).filter(each -> each.readable().isPresent()).findFirst();

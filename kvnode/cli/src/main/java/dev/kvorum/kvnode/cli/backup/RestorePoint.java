@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -9,7 +10,8 @@ import java.util.function.Predicate;
  * What the manifest and the mark of a backup or an increment say.
  *
  * @param sha256 of the manifest's file; empty if there is none
- * @param problem why the manifest isn't readable: damage, another key or a newer format
+ * @param problem why the manifest isn't readable: damage, an archive class, another key or a newer
+ *     format
  */
 record RestorePoint(
     BackupFolder folder,
@@ -18,6 +20,8 @@ record RestorePoint(
     boolean isEncrypted,
     Optional<Manifest> readable,
     Optional<Exception> problem) {
+
+  static final String ARCHIVED = "archived";
 
   BackupName name() {
     return folder.name();
@@ -29,12 +33,22 @@ record RestorePoint(
 
   /** False for the parts of a run that is under way or was killed (safety rule B4). */
   boolean exists() {
-    return !sha256.isEmpty() || !mark.isEmpty();
+    return !sha256.isEmpty() || !mark.isEmpty() || isManifestArchived();
   }
 
   /** By its mark, so as of the last time that all of it was read. */
   boolean isVerified() {
     return !sha256.isEmpty() && mark.has("manifestSha256") && !mark.has("damaged");
+  }
+
+  /** An archived point may be verified, although its mark can't be read now. */
+  boolean mayBeVerified() {
+    return isVerified() || isManifestArchived() && !isDamaged();
+  }
+
+  /** Or its mark. {@link Catalog#isArchived} also looks at its parts. */
+  boolean isManifestArchived() {
+    return problem.filter(ArchivedException.class::isInstance).isPresent();
   }
 
   boolean isDamaged() {
@@ -47,11 +61,14 @@ record RestorePoint(
 
   /** Or a newer kv. */
   boolean needsAnotherKey() {
-    return problem.isPresent() && !isManifestLost();
+    return problem.filter(CommandFailedException.class::isInstance).isPresent();
   }
 
   String state() {
-    return isDamaged() ? "damaged" : isVerified() ? "verified" : "unverified";
+    if (isDamaged()) {
+      return "damaged";
+    }
+    return isManifestArchived() ? ARCHIVED : isVerified() ? "verified" : "unverified";
   }
 
   /** Fails unless it is readable. */
@@ -61,6 +78,9 @@ record RestorePoint(
     }
     if (problem.get() instanceof DamagedBackupException damage) {
       throw damage;
+    }
+    if (problem.get() instanceof ArchivedException archived) {
+      throw new UncheckedIOException(archived);
     }
     throw (CommandFailedException) problem.get();
   }

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 /**
  * Says what {@code --keep} may delete (safety rule B5). It counts only verified backups of the same
  * cluster that have the same keyspaces, or were also made of all keyspaces, and leaves all others
- * alone. A backup and its increments stay or go together. Pure, and used once.
+ * alone. An archived backup doesn't count, as nobody can restore it at once. A backup and its
+ * increments stay or go together. Pure, and used once.
  */
 final class Retention {
   /** After this time no run still writes to a folder. */
@@ -54,9 +55,12 @@ final class Retention {
     List<String> kept = new ArrayList<>(List.of(newest.id()));
     addCopies(newest);
     int others = 0;
+    int archived = 0;
     for (RestorePoint backup : older) {
       boolean hasSameSelection = backup.matches(this::hasSameSelection);
-      if (!hasSameSelection && !backup.sha256().isEmpty()) {
+      if (backup.isManifestArchived()) {
+        archived++;
+      } else if (!hasSameSelection && !backup.sha256().isEmpty()) {
         others++;
       } else if ((hasSameSelection
               ? kept.size() >= keep
@@ -65,6 +69,8 @@ final class Retention {
         deletions.add(
             Stream.concat(catalog.increments(backup.name()).stream(), Stream.of(backup.name()))
                 .toList());
+      } else if (catalog.isArchived(backup.name())) {
+        archived++;
       } else if (hasSameSelection && backup.isVerified()) {
         addCopies(backup.manifest());
         if (kept.size() < keep) {
@@ -76,6 +82,11 @@ final class Retention {
       say.accept(
           "--keep leaves %d other backups alone: of other keyspaces, with another key, salvaged or unreadable"
               .formatted(others));
+    }
+    if (archived > 0) {
+      say.accept(
+          "--keep leaves %d archived backups alone, and doesn't count them; a lifecycle rule can delete them"
+              .formatted(archived));
     }
     return deletions;
   }
@@ -124,6 +135,9 @@ final class Retention {
 
   /** Also in a damaged point, where some keyspaces may be whole. Changes alone are no copy. */
   private Optional<String> lastCopyIn(RestorePoint point, RestorePoint backup, String oldestKept) {
+    if (point.isManifestArchived()) {
+      return Optional.of("its %s is archived".formatted(point.name().describe()));
+    }
     if (point.readable().isEmpty()) {
       return point.problem().filter(_ -> point.needsAnotherKey()).map(Exception::getMessage);
     }

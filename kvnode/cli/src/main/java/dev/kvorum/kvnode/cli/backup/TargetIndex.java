@@ -7,6 +7,7 @@ import java.lang.ref.SoftReference;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -112,6 +113,19 @@ final class TargetIndex implements Catalog.Index {
     return Stream.iterate(0, from -> from < names.size(), end::applyAsInt)
         .map(from -> names.subList(from, end.applyAsInt(from)))
         .flatMap(batch -> inParallel(batch, name -> () -> point(name)).stream());
+  }
+
+  @Override
+  public List<BackupName> archived(List<BackupName> names) {
+    return inParallel(names, name -> () -> Optional.of(name).filter(this::isArchived)).stream()
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private boolean isArchived(BackupName name) {
+    RestorePoint point = point(name);
+    return point.isManifestArchived()
+        || point.matches(manifest -> unchecked(() -> point.folder().hasArchivedParts(manifest)));
   }
 
   @Override

@@ -42,7 +42,7 @@ class LargeRepositoryTest {
     }
 
     assertEquals(counts.getFirst(), counts.getLast(), "for 6 days and for 14");
-    assertTrue(counts.getLast().getFirst() < 150, counts::toString);
+    assertTrue(counts.getLast().getFirst() < 60 * 3 + 30, counts::toString);
 
     var running = new AtomicInteger();
     var alone = new AtomicInteger();

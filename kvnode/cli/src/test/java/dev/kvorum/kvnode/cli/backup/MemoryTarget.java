@@ -37,8 +37,9 @@ final class MemoryTarget implements BackupTarget {
 
   @Override
   public List<String> list(String folder, String from, String to) {
-    return inPages(
-        files.subMap(folder + from, folder + (to.compareTo(from) < 0 ? from : to)).keySet());
+    return inPages(files.subMap(folder, folder + END).keySet()).stream()
+        .filter(path -> path.compareTo(folder + from) >= 0 && path.compareTo(folder + to) < 0)
+        .toList();
   }
 
   @Override
@@ -54,6 +55,12 @@ final class MemoryTarget implements BackupTarget {
   public void delete(String path) throws IOException {
     change();
     files.remove(path);
+  }
+
+  @Override
+  public boolean isArchived(String path) {
+    request.run();
+    return false;
   }
 
   @Override

@@ -21,6 +21,7 @@ import software.amazon.awssdk.http.ExecutableHttpRequest;
 import software.amazon.awssdk.http.HttpExecuteRequest;
 import software.amazon.awssdk.http.HttpExecuteResponse;
 import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.http.urlconnection.ProxyConfiguration;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 
@@ -33,10 +34,12 @@ final class S3HttpClient implements SdkHttpClient {
   private record Route(String scheme, Optional<ForwardProxy> proxy) {}
 
   private final S3Variables variables;
+  private final UploadWatch uploads;
   private final CaBundle caBundle;
   private final Map<Route, SdkHttpClient> clients = new ConcurrentHashMap<>();
 
-  S3HttpClient(S3Variables variables) {
+  S3HttpClient(S3Variables variables, UploadWatch uploads) {
+    this.uploads = uploads;
     this.variables = variables;
     this.caBundle = CaBundle.of(variables);
     // By default the JDK refuses Basic authentication for tunnels. It reads this property once.
@@ -48,10 +51,12 @@ final class S3HttpClient implements SdkHttpClient {
   public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
     URI target = request.httpRequest().getUri();
     Optional<ForwardProxy> proxy = proxy(target);
+    SdkHttpClient client =
+        clients.computeIfAbsent(new Route(target.getScheme(), proxy), this::client);
     ExecutableHttpRequest prepared =
-        clients
-            .computeIfAbsent(new Route(target.getScheme(), proxy), this::client)
-            .prepareRequest(request);
+        request.httpRequest().method() == SdkHttpMethod.PUT
+            ? uploads.prepare(client, request)
+            : client.prepareRequest(request);
     return new ExecutableHttpRequest() {
       @Override
       public HttpExecuteResponse call() throws IOException {
@@ -131,7 +136,7 @@ final class S3HttpClient implements SdkHttpClient {
     }
     return UrlConnectionHttpClient.builder()
         .connectionTimeout(Duration.ofSeconds(10))
-        .socketTimeout(Duration.ofSeconds(60))
+        .socketTimeout(UploadWatch.STALL_MAX.plusSeconds(5)) // so that the watch reports first
         .tlsTrustManagersProvider(caBundle::trustManagers)
         .proxyConfiguration(options.build())
         .build();

@@ -53,11 +53,23 @@ public final class S3TargetProvider implements BackupTarget.Provider {
   private static final BackoffStrategy PAUSES =
       BackoffStrategy.exponentialDelayHalfJitter(Duration.ofMillis(250), Duration.ofSeconds(20));
 
-  /** For a store that stops reading: the timeout of a socket is only for its answers. */
+  /** For a store that is never silent for long, but too slow to finish a request. */
   private static final Duration ATTEMPT_MAX = Duration.ofMinutes(10);
 
+  private final UploadWatch uploads;
+
   /** For {@link java.util.ServiceLoader}. */
-  public S3TargetProvider() {}
+  public S3TargetProvider() {
+    this(new UploadWatch(UploadWatch.STALL_MAX, S3TargetProvider::warn));
+  }
+
+  S3TargetProvider(UploadWatch uploads) {
+    this.uploads = uploads;
+  }
+
+  private static void warn(String text) {
+    System.err.println("kv: " + text);
+  }
 
   @Override
   public String scheme() {
@@ -71,6 +83,7 @@ public final class S3TargetProvider implements BackupTarget.Provider {
       throw new IllegalArgumentException("'s3://" + location + "' is not s3://bucket/prefix");
     }
     var variables = new S3Variables(environment);
+    var encryption = new ServerSideEncryption(variables, S3TargetProvider::warn);
     Region region =
         Region.of(variables.first("AWS_REGION", "AWS_DEFAULT_REGION").orElse("us-east-1"));
     S3ClientBuilder builder =
@@ -84,10 +97,11 @@ public final class S3TargetProvider implements BackupTarget.Provider {
     endpoint.ifPresent(builder::endpointOverride);
     builder.forcePathStyle(isPathStyle(variables, endpoint));
     String prefix = Objects.requireNonNullElse(parts.group(2), "");
-    return new S3Target(builder.build(), parts.group(1), prefix.isEmpty() ? "" : prefix + "/");
+    return new S3Target(
+        builder.build(), parts.group(1), prefix.isEmpty() ? "" : prefix + "/", encryption);
   }
 
-  private static <B extends AwsClientBuilder<B, ?> & SdkSyncClientBuilder<B, ?>> B configured(
+  private <B extends AwsClientBuilder<B, ?> & SdkSyncClientBuilder<B, ?>> B configured(
       B builder, S3Variables variables, Region region) {
     RetryStrategy retries =
         AwsRetryStrategy.standardRetryStrategy().toBuilder()
@@ -99,7 +113,7 @@ public final class S3TargetProvider implements BackupTarget.Provider {
     return builder
         .region(region)
         .defaultsMode(DefaultsMode.STANDARD) // "auto" would ask the metadata service
-        .httpClientBuilder(_ -> new S3HttpClient(variables))
+        .httpClientBuilder(_ -> new S3HttpClient(variables, uploads))
         .overrideConfiguration(
             options ->
                 options
@@ -108,7 +122,7 @@ public final class S3TargetProvider implements BackupTarget.Provider {
                     .defaultProfileFile(ProfileFile.aggregator().build()));
   }
 
-  private static AwsCredentialsProvider credentials(S3Variables variables, Region region) {
+  private AwsCredentialsProvider credentials(S3Variables variables, Region region) {
     Optional<String> id = variables.first("AWS_ACCESS_KEY_ID");
     Optional<String> secret = variables.first("AWS_SECRET_ACCESS_KEY");
     if (id.isPresent() && secret.isPresent()) {
@@ -133,7 +147,7 @@ public final class S3TargetProvider implements BackupTarget.Provider {
                     "s3:// needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_ROLE_ARN and AWS_WEB_IDENTITY_TOKEN_FILE, or AWS_CONTAINER_CREDENTIALS_FULL_URI"));
   }
 
-  private static AwsCredentialsProvider webIdentity(
+  private AwsCredentialsProvider webIdentity(
       String role, Path tokenFile, S3Variables variables, Region region) {
     StsClientBuilder sts =
         configured(StsClient.builder(), variables, region)

@@ -118,6 +118,10 @@ backup:
   caConfigMap: ""
   # In place of access keys in the Secret: an account with an IAM role, by IRSA or EKS Pod Identity.
   serviceAccountName: ""
+  # For a bucket whose policy demands it: AES256, aws:kms or aws:kms:dsse. It needs a backup image of 0.7.0 or later.
+  serverSideEncryption: ""
+  # For aws:kms and aws:kms:dsse: the id, alias or ARN of the key. Default: the store's own key.
+  kmsKeyId: ""
   # Default: docker.io/kvorum/backup with the operator's version.
   image: ""
   resources:

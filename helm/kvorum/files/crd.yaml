@@ -196,12 +196,25 @@ spec:
                         maxLength: 253
                         pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$"
                         type: "string"
+                      kmsKeyId:
+                        description: "For aws:kms and aws:kms:dsse: the id, alias\
+                          \ or ARN of the key. Without: the store's own key."
+                        maxLength: 2048
+                        pattern: "^[-A-Za-z0-9:/_.]+$"
+                        type: "string"
                       secretName:
                         description: "A Secret whose keys become environment variables:\
                           \ those for S3, such as AWS_ACCESS_KEY_ID, and KV_BACKUP_KEY\
                           \ for encryption."
                         maxLength: 253
                         pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$"
+                        type: "string"
+                      serverSideEncryption:
+                        description: "The encryption that each upload asks the store\
+                          \ for: AES256, aws:kms or aws:kms:dsse. Needs a backup image\
+                          \ from 0.7.0 on. Without: the bucket's default."
+                        maxLength: 12
+                        pattern: "^(AES256|aws:kms|aws:kms:dsse)$"
                         type: "string"
                       serviceAccountName:
                         description: "In place of access keys: a ServiceAccount with\
@@ -221,6 +234,12 @@ spec:
                     - message: "url must be like s3://bucket/prefix; for a volume,\
                         \ set claimName instead"
                       rule: "!has(self.url) || self.url.matches('^s3://.+')"
+                    - message: "serverSideEncryption is for a bucket, and needs a\
+                        \ url"
+                      rule: "!has(self.serverSideEncryption) || has(self.url)"
+                    - message: "kmsKeyId needs serverSideEncryption aws:kms or aws:kms:dsse"
+                      rule: "!has(self.kmsKeyId) || has(self.serverSideEncryption)\
+                        \ && self.serverSideEncryption != 'AES256'"
                   timeZone:
                     description: "Of the schedules, as Europe/Berlin. Without: that\
                       \ of Kubernetes' controller manager. A run between 1:00 and\
@@ -1076,12 +1095,25 @@ spec:
                         maxLength: 253
                         pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$"
                         type: "string"
+                      kmsKeyId:
+                        description: "For aws:kms and aws:kms:dsse: the id, alias\
+                          \ or ARN of the key. Without: the store's own key."
+                        maxLength: 2048
+                        pattern: "^[-A-Za-z0-9:/_.]+$"
+                        type: "string"
                       secretName:
                         description: "A Secret whose keys become environment variables:\
                           \ those for S3, such as AWS_ACCESS_KEY_ID, and KV_BACKUP_KEY\
                           \ for encryption."
                         maxLength: 253
                         pattern: "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$"
+                        type: "string"
+                      serverSideEncryption:
+                        description: "The encryption that each upload asks the store\
+                          \ for: AES256, aws:kms or aws:kms:dsse. Needs a backup image\
+                          \ from 0.7.0 on. Without: the bucket's default."
+                        maxLength: 12
+                        pattern: "^(AES256|aws:kms|aws:kms:dsse)$"
                         type: "string"
                       serviceAccountName:
                         description: "In place of access keys: a ServiceAccount with\
@@ -1101,6 +1133,12 @@ spec:
                     - message: "url must be like s3://bucket/prefix; for a volume,\
                         \ set claimName instead"
                       rule: "!has(self.url) || self.url.matches('^s3://.+')"
+                    - message: "serverSideEncryption is for a bucket, and needs a\
+                        \ url"
+                      rule: "!has(self.serverSideEncryption) || has(self.url)"
+                    - message: "kmsKeyId needs serverSideEncryption aws:kms or aws:kms:dsse"
+                      rule: "!has(self.kmsKeyId) || has(self.serverSideEncryption)\
+                        \ && self.serverSideEncryption != 'AES256'"
                 type: "object"
                 x-kubernetes-validations:
                 - message: "restoreFrom.backup must be latest or the id of a backup,\

@@ -4,7 +4,7 @@
 {{- if or .to .claimName }}
   {{- $url := .to | default "" | replace "$(NAMESPACE)" (include "kvorum.cluster.namespace" $) }}
   {{- $target := dict }}
-  {{- range $name, $value := merge (dict "url" $url) (pick . "claimName" "secretName" "caConfigMap" "serviceAccountName") }}
+  {{- range $name, $value := merge (dict "url" $url) (pick . "claimName" "secretName" "caConfigMap" "serviceAccountName" "serverSideEncryption" "kmsKeyId") }}
     {{- if $value }}{{ $_ := set $target $name $value }}{{ end }}
   {{- end }}
   {{- $spec := dict "target" $target }}
@@ -49,6 +49,9 @@
         {{- if not (hasKey $known $member) }}
           {{- fail (printf "\n\nthe installed CRD of KVCluster has no spec.%s.%s, and crd.install is false: apply manifests/00-*.yaml first" $field $member) }}
         {{- end }}
+      {{- end }}
+      {{- if and (dig "target" "serverSideEncryption" "" ($value | default dict)) (not (dig "target" "properties" "serverSideEncryption" "" $known)) }}
+        {{- fail (printf "\n\nthe installed CRD of KVCluster has no spec.%s.target.serverSideEncryption, and crd.install is false: apply manifests/00-*.yaml first" $field) }}
       {{- end }}
     {{- end }}
   {{- end }}

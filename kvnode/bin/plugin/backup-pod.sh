@@ -6,6 +6,9 @@ container_state='.status.containerStatuses[?(@.name=="backup")].state'
 # The target: a bucket or a claim, and what a pod needs to reach it.
 url='' claim='' secret='' ca='' account=''
 
+# The server-side encryption of the cluster's own backups, and their bucket.
+encryption='' kms_key='' encrypted_url=''
+
 image='' pull_policy='' requests=cpu=100m,memory=256Mi limits=memory=512Mi
 context='' pull_secrets='' tolerations='' node_selector='' affinity='' variables='' # as JSON
 
@@ -58,13 +61,16 @@ read_target() {
 
 # The CronJob has what the operator made of spec.pod and spec.imageRegistry. Only some of its variables are for the store.
 read_pod_settings() {
-  local at=.spec.jobTemplate.spec.template.spec field template='' name prefix=${cluster:0:45}
+  local at=.spec.jobTemplate.spec.template.spec store=.spec.backup.target fields field template='' name prefix=${cluster:0:45}
   for field in 'containers[0].'{image,imagePullPolicy,resources.requests,resources.limits} securityContext imagePullSecrets tolerations \
     nodeSelector affinity; do
     template+="{$at.$field}{\"\\n\"}"
   done
-  variables=$("${kubectl[@]}" get kvclusters.kvorum.dev "$cluster" -o 'jsonpath={.spec.pod.env}' </dev/null) ||
+  fields=$("${kubectl[@]}" get kvclusters.kvorum.dev "$cluster" \
+    -o "jsonpath={$store.serverSideEncryption}|{$store.kmsKeyId}|{$store.url}{\"\\n\"}{.spec.pod.env}" </dev/null) ||
     fail 3 "the KVCluster $cluster can't be read" 'For a lost cluster, leave --cluster out.'
+  IFS='|' read -r encryption kms_key encrypted_url <<<"$fields"
+  variables=$(sed 1d <<<"$fields")
   "${kubectl[@]}" get cronjob "${prefix%-}-backup" --ignore-not-found -o "jsonpath=$template" </dev/null >"$work/settings"
   [ -s "$work/settings" ] || return 0
   for name in image pull_policy requests limits context pull_secrets tolerations node_selector affinity; do
@@ -75,6 +81,8 @@ read_pod_settings() {
 
 # Turns {"cpu":"2","memory":"1Gi"} into cpu=2,memory=1Gi.
 as_pairs() { tr -d '{}"' <<<"${1//:/=}"; }
+
+bucket_of() { cut -d/ -f3 <<<"$1"; }
 
 # The value of --in and --to, as a string of YAML.
 target_place() { quoted "${url:-/data/backups}"; }
@@ -91,6 +99,10 @@ pod_spec() {
     env+="${env:+, }{name: AWS_CA_BUNDLE, value: /store-ca/ca.crt}"
     mounts+=', {name: store-ca, mountPath: /store-ca}'
     volumes+=", {name: store-ca, configMap: {name: $(quoted "$ca"), optional: true}}"
+  fi
+  if [ -n "$encryption" ] && [ "$(bucket_of "$url")" = "$(bucket_of "$encrypted_url")" ]; then
+    env+="${env:+, }{name: KV_S3_SERVER_SIDE_ENCRYPTION, value: $(quoted "$encryption")}"
+    if [ -n "$kms_key" ]; then env+=", {name: KV_S3_KMS_KEY_ID, value: $(quoted "$kms_key")}"; fi
   fi
   if [ -n "$claim" ]; then
     mounts+=", {name: data, mountPath: /data, readOnly: $read_only}"

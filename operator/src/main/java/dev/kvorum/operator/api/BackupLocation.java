@@ -13,6 +13,13 @@ import io.fabric8.generator.annotation.ValidationRule;
 @ValidationRule(
     value = "!has(self.url) || self.url.matches('^s3://.+')",
     message = "url must be like s3://bucket/prefix; for a volume, set claimName instead")
+@ValidationRule(
+    value = "!has(self.serverSideEncryption) || has(self.url)",
+    message = "serverSideEncryption is for a bucket, and needs a url")
+@ValidationRule(
+    value =
+        "!has(self.kmsKeyId) || has(self.serverSideEncryption) && self.serverSideEncryption != 'AES256'",
+    message = "kmsKeyId needs serverSideEncryption aws:kms or aws:kms:dsse")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record BackupLocation(
     @JsonPropertyDescription("A bucket that exists, as s3://bucket/prefix.") @Size(max = 1024)
@@ -38,7 +45,17 @@ public record BackupLocation(
                 + " Identity.")
         @Size(max = 253)
         @Pattern(BackupLocation.NAME)
-        String serviceAccountName) {
+        String serviceAccountName,
+    @JsonPropertyDescription(
+            "The encryption that each upload asks the store for: AES256, aws:kms or aws:kms:dsse. Needs a backup image from 0.7.0 on. Without: the bucket's default.")
+        @Size(max = 12)
+        @Pattern("^(AES256|aws:kms|aws:kms:dsse)$")
+        String serverSideEncryption,
+    @JsonPropertyDescription(
+            "For aws:kms and aws:kms:dsse: the id, alias or ARN of the key. Without: the store's own key.")
+        @Size(max = 2048)
+        @Pattern("^[-A-Za-z0-9:/_.]+$")
+        String kmsKeyId) {
 
   static final String NAME = "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$";
 }

@@ -91,6 +91,12 @@ final class JobConnections {
               .withOptional(true)
               .endConfigMap());
     }
+    if (location.serverSideEncryption() != null) {
+      set("KV_S3_SERVER_SIDE_ENCRYPTION", location.serverSideEncryption());
+    }
+    if (location.kmsKeyId() != null) {
+      set("KV_S3_KMS_KEY_ID", location.kmsKeyId());
+    }
     if (location.claimName() != null) {
       Boolean readOnly = purpose.writesBackups() ? null : Boolean.TRUE;
       mount(

@@ -126,10 +126,12 @@ class ChartTest {
             "operator.imagePullSecrets={pull}",
             "backup.to=s3://b/$(NAMESPACE),backup.schedule=@hourly,backup.keep=3,backup.suspend=true",
             "backup.secretName=s,backup.caConfigMap=c,backup.serviceAccountName=a,backup.image=i",
+            "backup.serverSideEncryption=aws:kms,backup.kmsKeyId=k",
             "backup.resources.limits.cpu=2");
     String expected =
         """
-        target: {url: "s3://b/kvorum-system", secretName: s, caConfigMap: c, serviceAccountName: a}
+        target: {url: "s3://b/kvorum-system", secretName: s, caConfigMap: c, serviceAccountName: a,
+          serverSideEncryption: "aws:kms", kmsKeyId: k}
         schedule: "@hourly"
         keep: 3
         suspend: true

@@ -191,6 +191,10 @@ class BackupLiveTest {
             "{target: {}}", "either a url",
             "{target: {url: 's3://b', claimName: c}}", "either a url",
             "{target: {url: /backups}}", "url must be like s3://",
+            "{target: {claimName: c, serverSideEncryption: AES256}}", "needs a url",
+            "{target: {url: 's3://b', kmsKeyId: k}}", "kmsKeyId needs",
+            "{target: {url: 's3://b', serverSideEncryption: AES256, kmsKeyId: k}}",
+                "kmsKeyId needs",
             "{target: {claimName: data-kv-0}}", "must not be the claim of a node",
             "{target: {claimName: c}, keep: 0}", "keep must be at least 1")
         .forEach(

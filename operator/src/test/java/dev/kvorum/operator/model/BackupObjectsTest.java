@@ -63,6 +63,17 @@ class BackupObjectsTest {
   }
 
   @Test
+  void jobAsksForServerSideEncryption() {
+    PodSpec pod =
+        template(
+                "backup: {target: {url: 's3://b', serverSideEncryption: 'aws:kms', kmsKeyId: alias/k}}")
+            .getSpec();
+
+    assertEquals("aws:kms", variable(pod, "KV_S3_SERVER_SIDE_ENCRYPTION"));
+    assertEquals("alias/k", variable(pod, "KV_S3_KMS_KEY_ID"));
+  }
+
+  @Test
   void onlyAClaimGetsAContainerThatRunsAsRoot() {
     String chown = "storage: {size: 1Gi, chown: true}, backup: {target: {%s}}";
     assertEquals(1, template(chown.formatted("claimName: c")).getSpec().getInitContainers().size());

@@ -34,14 +34,15 @@ fail_after_salvage() {
 
 # The operator repeats a restore that fails, so only a failure that lasts ends the command.
 await_initial_restore() {
-  local formed='' awaited='' failures=0 waits=0 at='.metadata.annotations.kvorum\.dev/'
+  local formed='' awaited='' looks=0 failures=0 waits=0 at='.metadata.annotations.kvorum\.dev/'
   echo "Starting the new cluster. If this command ends early, run it again to finish."
   while true; do
     read_object configmap "$cluster-bootstrap" formed=.metadata.uid "awaited=${at}awaits-restore" "restored_backup=${at}initial-backup"
     if [ -n "$formed" ] && [ -z "$awaited" ]; then break; fi
     read_cluster
-    if [ "$observed_generation" = "$generation" ]; then progress "  $reason: $message"; fi
     if [ "$reason" = RestoreFailed ]; then failures=$((failures + 1)); else failures=0; fi
+    if [ $failures = 1 ]; then echo "  An attempt has failed, and the operator tries again: $message"; fi
+    if [ $((looks++ % 10)) = 0 ] && [ $failures = 0 ] && [ "$observed_generation" = "$generation" ]; then progress "  $reason: $message"; fi
     [ $failures -le "$looks_per_minute" ] || fail 3 "the restore fails: $message" "Correct spec.restoreFrom or its cause: $by_hand#if-the-restore-fails"
     if [ -z "$formed" ] && [ $((waits += 1)) = $((2 * looks_per_minute)) ]; then
       echo "  The new pods need machines, and new volumes: the old ones aren't handed out again. See: $(advised get pods,pvc)"

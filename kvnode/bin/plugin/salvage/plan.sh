@@ -52,6 +52,7 @@ show_claims() {
     { rows[NR] = $0; for (i = 1; i <= 2; i++) if (length($i) > widths[i]) widths[i] = length($i) }
     END { for (r = 1; r <= NR; r++) { split(rows[r], cell, "|"); printf "  %-" widths[1] "s  %-" widths[2] "s  %s\n", cell[1], cell[2], cell[3] } }
   ' <<<"$rows"
+  [[ $rows != *$'\n'"$cluster-old-"* ]] || echo "A claim named $cluster-old-... reads an old volume whose own claim an earlier run has deleted."
 }
 
 # They may also be those of an earlier cluster of this name, so the command leaves them alone.
@@ -102,6 +103,7 @@ check_scratch_claim() {
 # A missing right would otherwise show only when the cluster is half taken apart.
 check_rights() {
   local right missing=''
+  echo 'Checking your rights in Kubernetes.'
   for right in {list,create,update,patch,delete}' configmaps' 'patch '{kvclusters.kvorum.dev,persistentvolumes,secrets} 'list secrets' \
     {create,delete}' pods' 'get pods --subresource=log' {create,patch,delete}' persistentvolumeclaims' \
     {get,list,patch,delete}' kvrestores.kvorum.dev'; do

@@ -128,7 +128,7 @@ await_pod() {
       show_warnings "$1"
       return
     fi
-    if [ $((looks % 10)) = 0 ]; then show_pod_progress "$1" "$started"; fi
+    if [ $((looks % 10)) = 0 ]; then check_no_node_has_run; show_pod_progress "$1" "$started"; fi
     pause
   done
 }

@@ -47,6 +47,7 @@ lacks_target_claim() {
 
 create_target_claim() {
   local class=''
+  [ "$claim" != "$cluster-salvage" ] || made_claim=$claim # an earlier salvage may have made it
   lacks_target_claim || return 0
   made_claim=$claim
   write_record

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.warmup;
 
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.log.DataDirectory;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.MetaJson;
@@ -19,7 +20,7 @@ public record LoopbackCluster(Path folder) {
 
   /** Makes a data directory for each port, and the record that forms the cluster of them. */
   public void format(List<Integer> peerPorts, int shards, EngineKind engine) throws IOException {
-    Files.createDirectories(folder);
+    Directories.makeAll(folder);
     List<BootstrapRecord.Member> members = new ArrayList<>();
     for (int node = 0; node < peerPorts.size(); node++) {
       long id = DataDirectory.format(data(node));

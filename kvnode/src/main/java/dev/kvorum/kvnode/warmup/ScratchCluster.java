@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.warmup;
 import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.kvnode.config.NodeConfig;
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.engine.disk.Directories;
+import dev.kvorum.kvnode.log.DataFiles;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
 import java.io.Closeable;
 import java.io.IOException;
@@ -108,7 +108,7 @@ public final class ScratchCluster {
 
   private void run() {
     OWNER.set(this);
-    try (Closeable _ = () -> Directories.delete(files.folder());
+    try (Closeable _ = () -> DataFiles.WARM_UP.delete(files.folder());
         Closeable _ = this::closeNodes;
         load) {
       startNodes();

@@ -2,10 +2,10 @@ package dev.kvorum.kvnode.warmup;
 
 import dev.kvorum.kvnode.config.NodeConfig;
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.http.overview.ReadyPeers;
+import dev.kvorum.kvnode.log.DataFiles;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.node.Node;
 import dev.kvorum.kvnode.node.WarmUpWindow;
@@ -90,7 +90,7 @@ public final class WarmUp {
 
   private void run() {
     try {
-      Directories.delete(ScratchCluster.folder(config));
+      DataFiles.WARM_UP.delete(ScratchCluster.folder(config));
       if (awaitWindow()) {
         warmUpOrSkip();
       }

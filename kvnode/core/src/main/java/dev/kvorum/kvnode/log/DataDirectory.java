@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.log;
 
+import dev.kvorum.kvnode.engine.disk.Directories;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,8 +15,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -33,19 +32,15 @@ public final class DataDirectory implements Closeable {
   /** The file that marks the directory of a node that its cluster has removed. */
   public static final String REMOVED = "removed";
 
-  /**
-   * What a new node takes over. The last two are those of {@code kv local}, for the same process.
-   */
-  private static final List<String> STAYING =
-      List.of(LOCK, REPAIRS, MirroredFile.copyOf(REPAIRS), "pid", "log");
-
   private static final Path MACHINE_BOOT = Path.of("/proc/sys/kernel/random/boot_id");
 
+  private final Path folder;
   private final FileChannel lock;
   private final Disk disk;
   private final NodeIdentityStore home;
 
-  private DataDirectory(FileChannel lock, Disk disk, NodeIdentityStore home) {
+  private DataDirectory(Path folder, FileChannel lock, Disk disk, NodeIdentityStore home) {
+    this.folder = folder;
     this.lock = lock;
     this.disk = disk;
     this.home = home;
@@ -63,7 +58,7 @@ public final class DataDirectory implements Closeable {
       FileChannel lock = lock(folder);
       var disk = new RealDisk(folder);
       DiskSpaceMonitor.releaseIfFull(disk);
-      return enter(lock, disk);
+      return enter(folder, lock, disk);
     } catch (IOException e) {
       throw unusable(folder, e);
     }
@@ -88,7 +83,7 @@ public final class DataDirectory implements Closeable {
       create(folder);
       try (FileChannel _ = lock(folder)) {
         var disk = new RealDisk(folder);
-        DataQuarantine.finish(disk, STAYING);
+        new DataQuarantine(folder).finish();
         return NodeIdentityStore.format(disk, DataDirectory::newNodeId);
       }
     } catch (IOException e) {
@@ -97,15 +92,13 @@ public final class DataDirectory implements Closeable {
   }
 
   /**
-   * Moves all content into a subdirectory of this name, which is kept, and starts with an empty
-   * directory. If a crash interrupts this, the next {@link #open} completes it. No file may be in
-   * use, and this object can't be used afterwards.
-   *
-   * @return the same directory, empty except for the subdirectory
+   * Moves the node's files into a subdirectory of this name, which is kept, and starts as a new
+   * node. If a crash interrupts this, the next {@link #open} completes it. No file may be in use,
+   * and this object can't be used afterwards.
    */
   public DataDirectory quarantine(String name) throws IOException {
-    DataQuarantine.begin(disk, name);
-    return enter(lock, disk);
+    new DataQuarantine(folder).begin(name);
+    return enter(folder, lock, disk);
   }
 
   public Disk disk() {
@@ -125,12 +118,12 @@ public final class DataDirectory implements Closeable {
     lock.close();
   }
 
-  private static DataDirectory enter(FileChannel lock, Disk disk) throws IOException {
+  private static DataDirectory enter(Path folder, FileChannel lock, Disk disk) throws IOException {
     try {
-      DataQuarantine.finish(disk, STAYING);
+      new DataQuarantine(folder).finish();
       NodeIdentityStore home =
           NodeIdentityStore.open(disk, machineBoot(), DataDirectory::newNodeId);
-      return new DataDirectory(lock, disk, home);
+      return new DataDirectory(folder, lock, disk, home);
     } catch (IOException | RuntimeException e) {
       lock.close();
       throw e;
@@ -146,8 +139,7 @@ public final class DataDirectory implements Closeable {
       return;
     }
     try {
-      Files.createDirectory(folder);
-      new RealDisk(Objects.requireNonNull(folder.getParent())).forceDirectory("");
+      Directories.make(folder);
     } catch (NoSuchFileException e) {
       throw new DataDirectoryException(
           "the data directory "

@@ -11,9 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -24,12 +22,11 @@ public final class DataDirectoryCopy {
   private DataDirectoryCopy() {}
 
   /**
-   * Copies a data directory into a new folder of another directory, and returns that folder.
+   * Copies a node's state into a new folder of another directory, and returns that folder.
    *
-   * @param skipped names at the top that the copy doesn't need
    * @throws DataDirectoryException if it is no data directory, or its node runs
    */
-  public static Path make(Path data, Path scratch, Predicate<String> skipped) throws IOException {
+  public static Path make(Path data, Path scratch) throws IOException {
     Path lock = data.resolve(DataDirectory.LOCK);
     if (!Files.isRegularFile(data.resolve("node.json"))
         && !Files.exists(data.resolve(MirroredFile.copyOf("node.json")))) {
@@ -50,12 +47,7 @@ public final class DataDirectoryCopy {
       }
       Path copy = Files.createTempDirectory(Files.createDirectories(scratch), "salvage-");
       try {
-        copy(
-            source,
-            copy,
-            skipped.or(
-                Set.of(DataDirectory.LOCK, DiskSpaceMonitor.RESERVE, "lost+found")::contains));
-
+        copy(source, copy, "");
         return copy;
       } catch (IOException e) {
         Directories.delete(copy);
@@ -117,16 +109,20 @@ public final class DataDirectoryCopy {
     return existing.toRealPath().resolve(existing.relativize(whole));
   }
 
-  /** Follows links: a link in the copy would lead its writes to the original. */
-  private static void copy(Path from, Path to, Predicate<String> skipped) throws IOException {
+  /**
+   * Follows links: a link in the copy would lead its writes to the original.
+   *
+   * @param prefix the path of the folder below the data directory
+   */
+  private static void copy(Path from, Path to, String prefix) throws IOException {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(from)) {
       for (Path entry : entries) {
         String name = entry.getFileName().toString();
-        if (skipped.test(name)) {
+        if (!DataFiles.STATE.includes(prefix + name)) {
           continue;
         }
         if (Files.isDirectory(entry)) {
-          copy(entry, Files.createDirectory(to.resolve(name)), _ -> false);
+          copy(entry, Files.createDirectory(to.resolve(name)), prefix + name + "/");
         } else {
           try (InputStream in = Files.newInputStream(entry)) {
             Files.copy(in, to.resolve(name)); // without the mode, which may be read-only

@@ -40,7 +40,7 @@ public final class DiskSpaceMonitor {
     }
     // Others may have taken the space of a reserve that was released earlier.
     for (String name : disk.list(Wal.DIRECTORY)) {
-      if (name.startsWith(Wal.SPARE_PREFIX) && disk.usableBytes() < BLOCK_BYTES) {
+      if (DataFiles.SPARES.includes(name) && disk.usableBytes() < BLOCK_BYTES) {
         disk.delete(Wal.DIRECTORY + "/" + name);
       }
     }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.log;
 
+import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.engine.disk.LargeFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,7 +55,7 @@ public final class RealDisk implements Disk {
   @Override
   public DiskFile create(String path) throws IOException {
     Path target = root.resolve(path);
-    createDirectories(Objects.requireNonNull(target.getParent()));
+    Directories.makeAll(Objects.requireNonNull(target.getParent()));
     return RealFile.create(target);
   }
 
@@ -101,7 +102,8 @@ public final class RealDisk implements Disk {
   private static void shrink(FileChannel file, Optional<Path> unforced, Executor steps) {
     try {
       if (unforced.isPresent()) {
-        forcePath(unforced.get()); // otherwise a crash may bring the name back, with a short file
+        // Otherwise a crash may bring the name back, with a short file.
+        Directories.force(unforced.get());
       }
       if (LargeFiles.shrink(file)) {
         steps.execute(() -> shrink(file, Optional.empty(), steps));
@@ -119,7 +121,7 @@ public final class RealDisk implements Disk {
 
   @Override
   public void forceDirectory(String directory) throws IOException {
-    forcePath(root.resolve(directory));
+    Directories.force(root.resolve(directory));
   }
 
   @Override
@@ -137,22 +139,5 @@ public final class RealDisk implements Disk {
       store = Optional.of(Files.getFileStore(root));
     }
     return store.get();
-  }
-
-  /** Creates missing directories and forces the parent of each, which makes the new one durable. */
-  private void createDirectories(Path directory) throws IOException {
-    if (Files.isDirectory(directory)) {
-      return;
-    }
-    Path parent = Objects.requireNonNull(directory.getParent());
-    createDirectories(parent);
-    Files.createDirectory(directory);
-    forcePath(parent);
-  }
-
-  private static void forcePath(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
   }
 }

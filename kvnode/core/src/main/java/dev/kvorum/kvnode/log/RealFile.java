@@ -6,6 +6,9 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 
 /**
  * A file of the operating system.
@@ -21,6 +24,10 @@ final class RealFile implements DiskFile {
    * caches a file in units as large as its first writes, and each later force walks a whole unit.
    */
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(32 << 10).asReadOnlyBuffer();
+
+  /** The folder of a file may be one that an administrator has made, and open to all users. */
+  private static final FileAttribute<?> CLOSED_TO_OTHERS =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-rw----"));
 
   private final Path path;
   private final FileChannel writer;
@@ -39,9 +46,11 @@ final class RealFile implements DiskFile {
         path,
         FileChannel.open(
             path,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE));
+            Set.of(
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                StandardOpenOption.WRITE),
+            CLOSED_TO_OTHERS));
   }
 
   static RealFile open(Path path) throws IOException {

@@ -67,11 +67,7 @@ final class SpareSegments {
   }
 
   private static long numberOf(String path) {
-    try {
-      return Long.parseUnsignedLong(path, prefix().length(), path.length(), 16);
-    } catch (NumberFormatException e) {
-      throw WalDamagedException.unknownFile(path);
-    }
+    return Long.parseUnsignedLong(path, prefix().length(), path.length(), 16);
   }
 
   /**

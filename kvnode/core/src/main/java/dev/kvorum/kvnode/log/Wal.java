@@ -100,7 +100,7 @@ public final class Wal implements Closeable {
 
   /** Whether there is a log on the disk; spare segments alone are none. */
   public static boolean exists(Disk disk) throws IOException {
-    return disk.list(DIRECTORY).stream().anyMatch(name -> name.endsWith(SEGMENT_SUFFIX));
+    return disk.list(DIRECTORY).stream().anyMatch(DataFiles.SEGMENTS::includes);
   }
 
   /** The recovered state of each replica. Call it before the first {@link #doWork}. */

@@ -55,13 +55,6 @@ public final class WalDamagedException extends RuntimeException {
             + ". Start the version of kvnode that wrote it.");
   }
 
-  /** A file that the log has not created. */
-  static WalDamagedException unknownFile(String path) {
-    return new WalDamagedException(
-        "",
-        "the log's directory holds " + path + ", which is not part of the log. Move it elsewhere.");
-  }
-
   private static final String RESEED =
       "Acknowledged writes may be lost on this disk, so this node must not vote with it. Re-seed"
           + " it: move the data directory aside and start the node empty; it joins as a new node"

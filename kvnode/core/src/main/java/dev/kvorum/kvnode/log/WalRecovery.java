@@ -62,10 +62,10 @@ final class WalRecovery {
   private void findFiles() throws IOException {
     for (String name : disk.list(Wal.DIRECTORY)) {
       String path = Wal.DIRECTORY + "/" + name;
-      if (name.startsWith(Wal.SPARE_PREFIX)) {
+      if (DataFiles.SPARES.includes(name)) {
         readHeader(path);
         spareSegments.found(path);
-      } else if (name.endsWith(Wal.SEGMENT_SUFFIX)) {
+      } else if (DataFiles.SEGMENTS.includes(name)) {
         next(path, readHeader(path));
       }
     }

@@ -6,7 +6,6 @@ import dev.kvorum.kvnode.engine.EngineStore;
 import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.engine.disk.FileErrors;
 import dev.kvorum.kvnode.engine.disk.KeptFiles;
-import dev.kvorum.kvnode.engine.disk.LargeFiles;
 import dev.kvorum.kvnode.shard.hosting.StorageRepair;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +26,6 @@ import java.util.function.Consumer;
  */
 public final class EngineStores implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(EngineStores.class.getName());
-  private static final String SET_ASIDE = ".damaged";
 
   /** Opens a store. */
   @FunctionalInterface
@@ -175,7 +173,7 @@ public final class EngineStores implements AutoCloseable {
       mayHaveSetAside = false;
       for (EngineKind kind : EngineKind.values()) {
         try {
-          LargeFiles.deleteDirectory(asideOf(kind));
+          new DamagedStore(folderOf(kind)).delete();
           KeptFiles.deleteAll(folderOf(kind));
         } catch (IOException e) {
           LOG.log(
@@ -199,31 +197,35 @@ public final class EngineStores implements AutoCloseable {
     } catch (IOException e) {
       throw FileErrors.of("making " + directory, e);
     }
+    try {
+      new DamagedStore(folderOf(kind)).finish();
+    } catch (IOException e) {
+      throw notSetAside(kind, e);
+    }
     return opener.open(kind, folderOf(kind), Set.copyOf(damaged));
   }
 
-  /** A store that was set aside before may still have last copies, so it is never replaced. */
   private void setAside(EngineKind kind) {
+    Path aside;
     try {
-      Files.move(folderOf(kind), asideOf(kind));
-      Directories.force(directory);
+      aside = new DamagedStore(folderOf(kind)).setAside();
     } catch (IOException e) {
-      throw new EngineException(
-          EngineException.Reason.DAMAGED, folderOf(kind) + " can't be set aside: " + e, e);
+      throw notSetAside(kind, e);
     }
     unopenable.remove(kind);
     mayHaveSetAside = true;
     LOG.log(
         System.Logger.Level.WARNING,
         "%s can't be opened. It is kept in %s until all its replicas are rebuilt"
-            .formatted(folderOf(kind), asideOf(kind)));
+            .formatted(folderOf(kind), aside));
+  }
+
+  private EngineException notSetAside(EngineKind kind, IOException e) {
+    return new EngineException(
+        EngineException.Reason.DAMAGED, folderOf(kind) + " can't be set aside: " + e, e);
   }
 
   private Path folderOf(EngineKind kind) {
     return directory.resolve(kind.name().toLowerCase(Locale.ROOT));
-  }
-
-  private Path asideOf(EngineKind kind) {
-    return directory.resolve(folderOf(kind).getFileName() + SET_ASIDE);
   }
 }

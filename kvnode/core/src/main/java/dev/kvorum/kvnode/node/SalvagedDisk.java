@@ -12,7 +12,6 @@ import dev.kvorum.kvnode.backup.SalvagedReplica;
 import dev.kvorum.kvnode.backup.ShardViewPager;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.disk.Directories;
-import dev.kvorum.kvnode.identity.NodeDisk;
 import dev.kvorum.kvnode.log.DataDirectoryCopy;
 import dev.kvorum.kvnode.log.DataDirectoryException;
 import dev.kvorum.kvnode.log.WalDamagedException;
@@ -71,8 +70,7 @@ public final class SalvagedDisk implements CutSource {
     OWN_LOG.setLevel(Level.SEVERE);
     try {
       report.accept("copying %s to %s".formatted(data, scratch));
-      Path copy =
-          DataDirectoryCopy.make(data, scratch, name -> name.startsWith(NodeDisk.REMOVED_PREFIX));
+      Path copy = DataDirectoryCopy.make(data, scratch);
       try {
         long stoppedMillis = stoppedMillis(data);
         if (stoppedMillis > 0) {

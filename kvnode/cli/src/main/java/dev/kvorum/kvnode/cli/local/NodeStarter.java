@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.local;
 
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.engine.disk.Directories;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -66,7 +68,7 @@ final class NodeStarter {
 
   Process start(int number) throws IOException {
     ClusterFolder.NodeFolder node = clusterFolder.node(number);
-    Files.createDirectories(node.log().getParent());
+    Directories.makeAll(Objects.requireNonNull(node.log().getParent()));
     setLongLogAside(node.log());
     ProcessBuilder builder =
         new ProcessBuilder(command(number))

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.View;
+import dev.kvorum.kvnode.log.DataFiles;
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.log.DiskFile;
 import dev.kvorum.kvnode.log.LogBase;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.LongPredicate;
@@ -107,7 +109,7 @@ public final class SnapshotFiles {
   void keepOnly(LogBase.State state, Executor steps) {
     String kept = state instanceof LogBase.State.InSnapshot(String file) ? file : "";
     try {
-      for (String other : disk.list(DIRECTORY)) {
+      for (String other : list(disk)) {
         if (other.startsWith(prefix()) && !other.equals(kept) && !held.containsKey(stemOf(other))) {
           disk.deleteInSteps(path(other), steps);
         }
@@ -120,7 +122,7 @@ public final class SnapshotFiles {
   /** Deletes the files of all replicas except those to keep. */
   static void keepOnly(Disk disk, LongPredicate kept, Executor steps) {
     try {
-      for (String name : disk.list(DIRECTORY)) {
+      for (String name : list(disk)) {
         Matcher owned = OWNED.matcher(name);
         if (owned.lookingAt() && !kept.test(Long.parseLong(owned.group(1)))) {
           disk.deleteInSteps(path(name), steps);
@@ -155,6 +157,10 @@ public final class SnapshotFiles {
       throw new EngineException(
           EngineException.Reason.DAMAGED, "%s can't be restored: %s".formatted(path(name), why), e);
     }
+  }
+
+  private static List<String> list(Disk disk) throws IOException {
+    return disk.list(DIRECTORY).stream().filter(DataFiles.SNAPSHOTS::includes).toList();
   }
 
   private String stem(LogPosition logPosition) {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.sim.world;
 
+import dev.kvorum.kvnode.log.DataFiles;
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.log.DiskFile;
 import java.io.IOException;
@@ -35,6 +36,7 @@ public final class SimDisk implements Disk {
   private final List<Freeing> freeing = new ArrayList<>();
   private LongSupplier nowNanos = () -> 0;
   private Predicate<String> isApart = _ -> false;
+  private Predicate<String> isAllowed = _ -> true;
   private final SplittableRandom apartRandom;
   private long life;
   private long forces;
@@ -72,6 +74,11 @@ public final class SimDisk implements Disk {
    */
   void setRedundantFilesApart() {
     isApart = path -> path.equals("wal/bounds") || path.endsWith(".copy.json");
+  }
+
+  /** Fails the test for a file that would stay behind when a node's data is set aside. */
+  void allowOnlyDataFiles() {
+    isAllowed = DataFiles.NODE::includes;
   }
 
   private SplittableRandom randomOf(SimFile.Content content) {
@@ -271,6 +278,9 @@ public final class SimDisk implements Disk {
   }
 
   private void change(NameChange change) {
+    if (!change.to().isEmpty() && !isAllowed.test(change.to())) {
+      throw new AssertionError(change.to() + " is missing in DataFiles");
+    }
     plannedFaultsOf(change.content()).beforeOperation();
     change.applyTo(names);
     unforcedNames.add(change);

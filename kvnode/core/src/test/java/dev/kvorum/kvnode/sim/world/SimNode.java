@@ -91,6 +91,7 @@ public final class SimNode {
     this.random = random;
     disk = new SimDisk(random.nextLong());
     disk.setRedundantFilesApart();
+    disk.allowOnlyDataFiles();
     disk.follow(context::now);
     engines = new SimEngines(context.scenario(), new SlowReads(this, context.scenario(), random));
     shardTimeChecker = new ShardTimeChecker(context::now);

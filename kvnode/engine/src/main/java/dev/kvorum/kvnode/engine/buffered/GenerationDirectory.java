@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.engine.buffered;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.disk.Directories;
+import dev.kvorum.kvnode.engine.disk.EngineFileNames;
 import dev.kvorum.kvnode.engine.disk.FileErrors;
 import dev.kvorum.kvnode.engine.disk.KeptFiles;
 import dev.kvorum.kvnode.engine.disk.LargeFiles;
@@ -16,13 +17,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The directory of one generation of a replica, from its creation to its deletion. */
 final class GenerationDirectory {
 
   /** Suffix of the file that marks a directory as void: it is being created, or was dropped. */
-  static final String VOID = ".void";
+  private static final String VOID = ".void";
 
   private static final StepSize FILL_BYTES =
       new StepSize("bytes restored into a table", 1 << 20, 32);
@@ -60,7 +60,7 @@ final class GenerationDirectory {
   void makeVoid(TableLibrary tableLibrary, Iterator<KeyValue> pairs, long appliedIndex) {
     try {
       markVoid();
-      Files.createDirectory(path);
+      Files.createDirectory(path, Directories.CLOSED_TO_OTHERS);
       try (TableBuilder tableBuilder = tableLibrary.create(path)) {
         fill(tableBuilder, pairs);
         tableBuilder.complete(new AppliedPosition(0, appliedIndex));
@@ -117,8 +117,10 @@ final class GenerationDirectory {
     }
   }
 
+  /** A deleted directory that has stayed for the files of others is void without a mark. */
   boolean isValid() {
-    return !Files.exists(mark());
+    return !Files.exists(mark())
+        && (EngineFileNames.REPLICA.existIn(path) || EngineFileNames.REPLICA.fill(path));
   }
 
   /** Whether {@link #delete} takes several steps. */
@@ -130,18 +132,16 @@ final class GenerationDirectory {
 
   /** Turns its files into {@link KeptFiles}. */
   void keepFiles() throws IOException {
-    try (Stream<Path> files = Files.list(path)) {
-      for (Path file : files.toList()) {
-        KeptFiles.link(storeDirectory.root(), file); // durable before the old name goes
-        Files.delete(file);
-      }
+    for (Path file : EngineFileNames.REPLICA.list(path)) {
+      KeptFiles.link(storeDirectory.root(), file); // durable before the old name goes
+      Files.delete(file);
     }
   }
 
   /** Deletes the directory first and its void mark last. */
   void delete() {
     try {
-      LargeFiles.deleteDirectory(path);
+      EngineFileNames.REPLICA.delete(path);
       Directories.force(storeDirectory.root());
       Files.deleteIfExists(mark());
     } catch (IOException e) {
@@ -152,7 +152,7 @@ final class GenerationDirectory {
   /** Like {@link #delete}, but the space of a large one becomes free afterwards. */
   void deleteWithoutWaiting() {
     try {
-      if (isLarge()) {
+      if (isLarge() && EngineFileNames.REPLICA.fill(path)) {
         Trash.take(path);
       }
     } catch (IOException e) {

@@ -3,7 +3,9 @@ package dev.kvorum.kvnode.engine.buffered;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineException.Reason;
 import dev.kvorum.kvnode.engine.disk.Directories;
+import dev.kvorum.kvnode.engine.disk.EngineFileNames;
 import dev.kvorum.kvnode.engine.disk.FileErrors;
+import dev.kvorum.kvnode.engine.disk.OwnFiles;
 import dev.kvorum.kvnode.engine.disk.ReferenceCount;
 import dev.kvorum.kvnode.engine.disk.ReplicaName;
 import dev.kvorum.kvnode.engine.disk.Trash;
@@ -28,6 +30,7 @@ import java.util.stream.Stream;
 final class StoreDirectory {
 
   private static final String LOCK = "LOCK";
+  private static final OwnFiles VOID_MARKS = OwnFiles.named(EngineFileNames.VOID_MARK);
 
   private final Path root;
   private final FileChannel lock;
@@ -113,10 +116,8 @@ final class StoreDirectory {
         generationDirectory.delete();
       }
     }
-    for (Path entry : entries()) {
-      if (entry.toString().endsWith(GenerationDirectory.VOID)) {
-        Files.delete(entry); // its directory was never created, or is deleted
-      }
+    for (Path mark : VOID_MARKS.list(root)) {
+      Files.delete(mark); // its directory was never created, or is deleted
     }
     Directories.force(root);
   }

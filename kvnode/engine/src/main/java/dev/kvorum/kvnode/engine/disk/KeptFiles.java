@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.engine.disk;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +15,7 @@ import java.util.UUID;
 public final class KeptFiles {
 
   private static final String PREFIX = "kept-";
+  private static final OwnFiles KEPT = OwnFiles.named(EngineFileNames.KEPT);
 
   private KeptFiles() {}
 
@@ -41,9 +41,7 @@ public final class KeptFiles {
   }
 
   public static boolean existIn(Path store) throws IOException {
-    try (DirectoryStream<Path> kept = Files.newDirectoryStream(store, PREFIX + "*")) {
-      return kept.iterator().hasNext();
-    }
+    return !KEPT.list(store).isEmpty();
   }
 
   /** The space of large ones becomes free afterwards. */
@@ -52,14 +50,12 @@ public final class KeptFiles {
       return;
     }
     long bytes = 0;
-    try (DirectoryStream<Path> kept = Files.newDirectoryStream(store, PREFIX + "*")) {
-      for (Path file : kept) {
-        bytes += file.toFile().length();
-        if (bytes > LargeFiles.STEP_BYTES) {
-          Trash.DELETIONS.execute(() -> Trash.delete(file));
-        } else {
-          Files.deleteIfExists(file);
-        }
+    for (Path file : KEPT.list(store)) {
+      bytes += file.toFile().length();
+      if (bytes > LargeFiles.STEP_BYTES) {
+        Trash.DELETIONS.execute(() -> Trash.delete(file));
+      } else {
+        Files.deleteIfExists(file);
       }
     }
   }

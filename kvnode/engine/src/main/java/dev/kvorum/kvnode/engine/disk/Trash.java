@@ -34,14 +34,14 @@ public final class Trash {
 
   /** Deletes an entry of a store's directory if an earlier process has taken it. */
   public static void resume(Path entry) {
-    if (entry.toString().endsWith(SUFFIX)) {
+    if (String.valueOf(entry.getFileName()).matches(EngineFileNames.TRASH)) {
       DELETIONS.execute(() -> delete(entry));
     }
   }
 
   static void delete(Path directory) {
     try {
-      LargeFiles.deleteDirectory(directory);
+      EngineFileNames.REPLICA.delete(directory);
     } catch (IOException | UncheckedIOException e) {
       LOG.log(
           System.Logger.Level.WARNING, directory + " can't be deleted before the next start: " + e);

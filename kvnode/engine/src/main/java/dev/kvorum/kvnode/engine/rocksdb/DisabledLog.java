@@ -2,9 +2,8 @@ package dev.kvorum.kvnode.engine.rocksdb;
 
 import dev.kvorum.kvnode.engine.disk.FileErrors;
 import dev.kvorum.kvnode.engine.disk.LargeFiles;
+import dev.kvorum.kvnode.engine.disk.OwnFiles;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Logger;
@@ -24,8 +23,8 @@ final class DisabledLog extends Logger {
 
   /** Deletes the logs that releases before 0.6.0 have written. */
   static void deleteFiles(Path directory) {
-    try (DirectoryStream<Path> logs = Files.newDirectoryStream(directory, "{LOG,LOG.old.*}")) {
-      for (Path log : logs) {
+    try {
+      for (Path log : OwnFiles.named("LOG(\\.old\\.\\d+)?").list(directory)) {
         LargeFiles.deleteDirectory(log);
       }
     } catch (IOException e) {

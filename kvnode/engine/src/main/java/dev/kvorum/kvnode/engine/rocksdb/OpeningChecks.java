@@ -2,10 +2,9 @@ package dev.kvorum.kvnode.engine.rocksdb;
 
 import dev.kvorum.kvnode.engine.disk.FileErrors;
 import dev.kvorum.kvnode.engine.disk.KeptFiles;
+import dev.kvorum.kvnode.engine.disk.OwnFiles;
 import dev.kvorum.kvnode.engine.disk.RecordLog;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,7 +40,7 @@ final class OpeningChecks {
       Optional<RecordLog> manifest = RecordLog.manifestIn(path);
       manifest.ifPresent(RecordLog::refuseUnknownTypes);
       if (manifest.isEmpty()
-          && !files(path, "{*.sst,MANIFEST-*}").stream()
+          && !files(path, "\\d+\\.sst|MANIFEST-\\d+").stream()
               .allMatch(file -> file.endsWith(FIRST_MANIFEST))) {
         throw new IllegalStateException("the file CURRENT is gone");
       }
@@ -60,12 +59,12 @@ final class OpeningChecks {
   static List<LiveFileMetaData> keepUnlistedTables(
       Path path, DBOptions options, List<ColumnFamilyDescriptor> families) throws RocksDBException {
     try {
-      Set<Path> tables = files(path, "*.sst");
+      Set<Path> tables = files(path, "\\d+\\.sst");
       List<LiveFileMetaData> listed =
           tables.isEmpty() ? List.of() : listedTables(path, options, families);
       listed.forEach(table -> tables.remove(Path.of(path.toString(), table.fileName())));
       if (!tables.isEmpty()) {
-        for (Path manifest : files(path, "MANIFEST-*")) {
+        for (Path manifest : files(path, "MANIFEST-\\d+")) {
           KeptFiles.link(path, manifest);
         }
       }
@@ -107,11 +106,7 @@ final class OpeningChecks {
     }
   }
 
-  private static Set<Path> files(Path directory, String glob) throws IOException {
-    Set<Path> found = new HashSet<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
-      files.forEach(found::add);
-    }
-    return found;
+  private static Set<Path> files(Path directory, String names) throws IOException {
+    return new HashSet<>(OwnFiles.named(names).list(directory));
   }
 }

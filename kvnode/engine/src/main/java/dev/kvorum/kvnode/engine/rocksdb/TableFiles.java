@@ -2,10 +2,11 @@ package dev.kvorum.kvnode.engine.rocksdb;
 
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.StepSize;
+import dev.kvorum.kvnode.engine.disk.EngineFileNames;
 import dev.kvorum.kvnode.engine.disk.FileErrors;
+import dev.kvorum.kvnode.engine.disk.OwnFiles;
 import dev.kvorum.kvnode.engine.disk.StoredKey;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,8 +60,8 @@ final class TableFiles {
 
   /** Deletes the files of restores that a crash has interrupted. */
   static void deleteUnfinished(Path directory) {
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
-      delete(files);
+    try {
+      delete(OwnFiles.named(EngineFileNames.RESTORED_TABLE).list(directory));
     } catch (IOException e) {
       throw FileErrors.of("opening RocksDB in " + directory, e);
     }

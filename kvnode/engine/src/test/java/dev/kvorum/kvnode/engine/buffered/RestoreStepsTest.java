@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.engine.buffered;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.kvorum.kvnode.ForeignFiles;
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.Direction;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -217,14 +219,14 @@ class RestoreStepsTest {
   @Test
   @Timeout(300)
   void aStartFreesWhatWasLeftOfALargeReplica() throws Exception {
-    grow(Files.createDirectory(directory.resolve("left.trash")));
+    grow(Files.createDirectory(directory.resolve(UUID.randomUUID() + ".trash")));
     open().close();
     awaitEntries("LOCK", "r7");
     assertState(3, "key", "old");
   }
 
   private static void grow(Path table) throws IOException {
-    try (var file = new RandomAccessFile(table.resolve("large").toFile(), "rw")) {
+    try (var file = new RandomAccessFile(table.resolve("LOG.old").toFile(), "rw")) {
       file.setLength(10 * LargeFiles.STEP_BYTES);
     }
   }
@@ -233,6 +235,30 @@ class RestoreStepsTest {
     while (!entries().equals(Set.of(names))) {
       Thread.sleep(10);
     }
+  }
+
+  @Test
+  void filesOfOthersStayAndAreNoReplica(@TempDir Path outside) throws IOException {
+    var foreign = new ForeignFiles(outside.resolve("elsewhere"));
+    restoreTo(9, "key", "new");
+    foreign.replaceByLink(directory.resolve("r7.1"), outside.resolve("other disk"));
+    foreign.plantBelow(directory);
+    try (EngineStore store = open()) {
+      store.open(REPLICA).restore(pairs("key").iterator(), 10);
+      grow(directory.resolve("r7.2"));
+      foreign.plantIn(directory.resolve("r7.2"));
+    }
+    try (EngineStore store = open()) {
+      store.drop(REPLICA);
+    }
+    KeptFiles.deleteAll(directory);
+
+    try (EngineStore store = open()) {
+      assertEquals(Set.of(), store.replicas());
+      assertEquals(List.of("LOCK"), foreign.othersBelow(directory));
+      assertEquals(0, store.open(REPLICA).appliedIndex());
+    }
+    foreign.assertUntouched();
   }
 
   @Test

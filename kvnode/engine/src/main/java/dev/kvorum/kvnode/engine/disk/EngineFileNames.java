@@ -1,0 +1,35 @@
+package dev.kvorum.kvnode.engine.disk;
+
+/** The names of the files that the engines and their libraries write. */
+public final class EngineFileNames {
+
+  private static final String UUID = "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}";
+  private static final String REPLICA_NAME = "r\\d{1,18}(\\.\\d{1,18})?";
+
+  /** LevelDB's names, which RocksDB has inherited and extended, and those of LMDB. */
+  private static final String LIBRARY_FILE =
+      "(CURRENT|IDENTITY|LOCK|LOG(\\.old(\\.\\d+)?)?|(MANIFEST|OPTIONS)-\\d+(\\.dbtmp)?"
+          + "|\\d{6,}\\.(log|ldb|sst|dbtmp))(\\.trash)*|(data|lock)\\.mdb|open(-again)?";
+
+  /** The mark of a replica's folder that is being created, or was dropped. */
+  public static final String VOID_MARK = REPLICA_NAME + "\\.void";
+
+  /** A table that RocksDB is to ingest. */
+  public static final String RESTORED_TABLE = REPLICA_NAME + "-\\d+\\.restore";
+
+  /** See {@link KeptFiles}. */
+  static final String KEPT = "kept-(%s-)?(%s)(\\.%s)?".formatted(REPLICA_NAME, LIBRARY_FILE, UUID);
+
+  /** See {@link Trash}. */
+  static final String TRASH = UUID + "\\.trash";
+
+  /** The folder of one replica in LMDB or LevelDB. */
+  public static final OwnFiles REPLICA = OwnFiles.named(LIBRARY_FILE);
+
+  /** The folder with all replicas of one engine. */
+  public static final OwnFiles STORE =
+      OwnFiles.named(LIBRARY_FILE, VOID_MARK, RESTORED_TABLE, KEPT)
+          .andFolders(REPLICA_NAME + "|" + TRASH, REPLICA);
+
+  private EngineFileNames() {}
+}

@@ -58,6 +58,10 @@ import_with_rejects() {
     done
     cat >>"$1" || fail 5 "cannot write $1"
   } <"$work/result"
+  if [ -f "$1" ]; then
+    sync_path "$1" || fail 5 "cannot sync $1"
+    sync_path "$(dirname -- "$(resolved "$1")")" || fail 5 "cannot sync the folder of $1"
+  fi
   return $code
 }
 
@@ -99,8 +103,20 @@ write_file() {
   leftover=$(mktemp -- "$(dirname -- "$file")/.kubectl-kv.XXXXXX" 2>/dev/null) || fail 5 "cannot write $1"
   if [ -e "$file" ]; then cp -p -- "$file" "$leftover" || fail 5 "cannot keep the rights of $1"; fi
   "$2" >"$leftover" || exit
+  sync_path "$leftover" || fail 5 "cannot sync $1"
   mv -f -- "$leftover" "$file" || fail 5 "cannot write $1"
+  sync_path "$(dirname -- "$file")" || fail 5 "cannot sync the folder of $1"
   echo "$1 is written" >&2
+}
+
+# sync_path FILE_OR_FOLDER: succeeds also where the file system or the user's rights allow no sync.
+sync_path() {
+  local error
+  error=$(LC_ALL=C sync -- "$1" 2>&1) && return
+  case $error in
+    *'Invalid argument' | *'ot supported' | *'not implemented' | *'Permission denied') ;;
+    *) echo "$error" >&2; return 1 ;;
+  esac
 }
 
 # read_file FILE MEBIBYTES_MAX ADVICE

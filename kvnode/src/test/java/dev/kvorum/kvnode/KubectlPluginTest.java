@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.powerloss.Preload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -209,6 +210,21 @@ class KubectlPluginTest {
     assertEquals(3, run("export", "-o", "all.CSV", "--force").code());
     assertEquals("old", Files.readString(file));
     assertEquals(List.of("all.CSV"), names(home));
+  }
+
+  /** The patterns choose the folder, and the files in it. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "/*"})
+  void localFilesAreSyncedWhereTheirFileSystemCanDoThat(String paths) throws Exception {
+    Files.writeString(home.resolve("users.csv"), "rows");
+    environment.put("LD_PRELOAD", Preload.library("nosync").toString());
+    environment.put("NO_SYNC_PATHS", home.toRealPath() + paths);
+    for (String line : List.of("export --force -o all", "import users.csv --rejects left")) {
+      environment.put("NO_SYNC_ERROR", "EIO");
+      assertFails(5, "cannot sync", line.split(" "));
+      environment.put("NO_SYNC_ERROR", "EINVAL");
+      assertEquals(0, run(line.split(" ")).code());
+    }
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.backup;
 
+import dev.kvorum.kvnode.cli.shell.FileSync;
 import dev.kvorum.kvnode.engine.disk.Directories;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * Stores backups in a folder of this machine. Only their owner may read the files. It follows
- * symbolic links at any depth, and neither replaces nor deletes one.
+ * symbolic links at any depth, and neither replaces nor deletes a link or a mount point.
  */
 final class FolderTarget implements BackupTarget {
 
@@ -33,28 +34,19 @@ final class FolderTarget implements BackupTarget {
   @Override
   public void put(String path, byte[] content) throws IOException {
     Path file = isLink(path) ? root.resolve(path).toRealPath() : root.resolve(path);
-    Path folder = makeFolder(Objects.requireNonNull(file.getParent()));
+    Path folder = Objects.requireNonNull(file.getParent());
+    FileSync.createFolders(folder);
     Path unfinished = Files.createTempFile(folder, ".", ".part");
     try {
       try (var out = new FileOutputStream(unfinished.toFile())) {
         out.write(content);
-        out.getFD().sync();
+        FileSync.content(out.getChannel());
       }
       Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
     } finally {
       Files.deleteIfExists(unfinished);
     }
-    Directories.force(folder);
-  }
-
-  private static Path makeFolder(Path folder) throws IOException {
-    if (!Files.isDirectory(folder)) {
-      refuseBrokenLink(folder);
-      Path parent = makeFolder(Objects.requireNonNull(folder.getParent()));
-      Files.createDirectories(folder);
-      Directories.force(parent);
-    }
-    return folder;
+    FileSync.name(file);
   }
 
   @Override
@@ -85,7 +77,7 @@ final class FolderTarget implements BackupTarget {
 
   @Override
   public List<String> folders(String folder) throws IOException {
-    refuseBrokenLink(root);
+    FileSync.refuseBrokenLink(root);
     if (Files.isRegularFile(root)) {
       throw new NotDirectoryException(root.toString());
     }
@@ -96,23 +88,14 @@ final class FolderTarget implements BackupTarget {
     }
   }
 
-  /** As when its disk is not mounted. */
-  private static void refuseBrokenLink(Path folder) throws IOException {
-    if (Files.isSymbolicLink(folder) && Files.notExists(folder)) {
-      throw new IOException(
-          "%s is a symbolic link to %s, which doesn't exist"
-              .formatted(folder, Files.readSymbolicLink(folder)));
-    }
-  }
-
   @Override
   public void delete(String path) throws IOException {
     try {
       for (Path each = root.resolve(path);
-          !each.equals(root) && !Files.isSymbolicLink(each);
+          !each.equals(root) && !Directories.isLinkOrMountPoint(each);
           each = Objects.requireNonNull(each.getParent())) {
         Files.deleteIfExists(each);
-        Directories.force(Objects.requireNonNull(each.getParent()));
+        FileSync.name(each);
       }
     } catch (DirectoryNotEmptyException | NoSuchFileException e) {
       // A folder goes with its last file.

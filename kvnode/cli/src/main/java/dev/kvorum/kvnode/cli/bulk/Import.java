@@ -183,9 +183,9 @@ public final class Import implements Callable<Integer> {
             connections,
             commandEnvironment);
     Optional<Path> source = input.size().isPresent() ? Optional.of(path()) : Optional.empty();
+    ImportRun.Result result;
     try (Rejects rejects = Rejects.open(rejectsFile, source);
         RowReader rows = input.open()) {
-      ImportRun.Result result;
       try {
         result = run.write(rows, firstLine, lines, rejects);
       } finally {
@@ -193,9 +193,9 @@ public final class Import implements Callable<Integer> {
           rows.warnings().forEach(this::report);
         }
       }
-      commandEnvironment.out().println(output.isJson() ? json(result) : text(result));
-      return result.rejected() == 0 ? ExitCode.OK.number() : ExitCode.FAILED.number();
     }
+    commandEnvironment.out().println(output.isJson() ? json(result) : text(result));
+    return result.rejected() == 0 ? ExitCode.OK.number() : ExitCode.FAILED.number();
   }
 
   private static String json(ImportRun.Result result) {

@@ -5,12 +5,12 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.FileFailures;
 import dev.kvorum.kvnode.cli.shell.FileRights;
+import dev.kvorum.kvnode.cli.shell.FileSync;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.OutputStreamWriter;
-import java.io.Writer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,10 +24,10 @@ import java.util.Optional;
 final class Rejects implements LineListener, Closeable {
 
   private final Optional<Path> file;
-  private final Optional<Writer> out;
+  private final Optional<FileChannel> out;
   private long count;
 
-  private Rejects(Optional<Path> file, Optional<Writer> out) {
+  private Rejects(Optional<Path> file, Optional<FileChannel> out) {
     this.file = file;
     this.out = out;
   }
@@ -48,9 +48,10 @@ final class Rejects implements LineListener, Closeable {
           return new Rejects(file, Optional.empty()); // it would read its own rejects for ever
         }
       }
-      OutputStream bytes =
-          Files.newOutputStream(file.get(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-      return new Rejects(file, Optional.of(new OutputStreamWriter(bytes, StandardCharsets.UTF_8)));
+      return new Rejects(
+          file,
+          Optional.of(
+              FileChannel.open(file.get(), StandardOpenOption.CREATE, StandardOpenOption.APPEND)));
     } catch (IOException failed) {
       throw CommandFailedException.usage(
           "cannot write " + file.get() + ": " + FileFailures.reason(failed), "");
@@ -90,19 +91,29 @@ final class Rejects implements LineListener, Closeable {
     String whole =
         members.equals("}") ? reject : reject.substring(0, reject.length() - 1) + "," + members;
     try {
-      out.get().write(whole + "\n");
-      out.get().flush();
+      Channels.newOutputStream(out.get()).write((whole + "\n").getBytes(StandardCharsets.UTF_8));
       count++;
     } catch (IOException failed) {
-      throw new CommandFailedException(
-          ExitCode.OUTPUT_LOST, "cannot write " + file.get() + ": " + failed.getMessage(), "");
+      throw lost(failed);
     }
   }
 
+  private CommandFailedException lost(IOException failed) {
+    return new CommandFailedException(
+        ExitCode.OUTPUT_LOST,
+        "cannot write " + file.orElseThrow() + ": " + failed.getMessage(),
+        "");
+  }
+
+  /** Makes the collected lines survive a power cut. */
   @Override
-  public synchronized void close() throws IOException {
+  public synchronized void close() {
     if (out.isPresent()) {
-      out.get().close();
+      try (FileChannel written = out.get()) {
+        FileSync.inPlace(file.orElseThrow(), written);
+      } catch (IOException failed) {
+        throw lost(failed);
+      }
     }
   }
 }

@@ -3,13 +3,17 @@ package dev.kvorum.kvnode.cli.local;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.FileSync;
+import dev.kvorum.kvnode.engine.disk.Directories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Objects;
 
 /**
  * Lets only one {@code kv local} at a time start or watch a folder's nodes. The kernel releases the
@@ -25,7 +29,7 @@ final class FolderLock implements AutoCloseable {
 
   static FolderLock take(ClusterFolder clusterFolder, CommandEnvironment commandEnvironment)
       throws IOException {
-    Files.createDirectories(clusterFolder.data());
+    createIfMissing(clusterFolder.data().toAbsolutePath());
     FileChannel file =
         FileChannel.open(
             clusterFolder.lock(),
@@ -46,6 +50,15 @@ final class FolderLock implements AutoCloseable {
             String.valueOf(ProcessHandle.current().pid()).getBytes(StandardCharsets.US_ASCII)),
         0);
     return new FolderLock(file);
+  }
+
+  /** Parents get the usual mode, because they may come to hold more than this cluster. */
+  private static void createIfMissing(Path data) throws IOException {
+    if (!Files.isDirectory(data)) {
+      FileSync.createFolders(Objects.requireNonNull(data.getParent()));
+      Files.createDirectories(data, Directories.CLOSED_TO_OTHERS);
+      FileSync.name(data);
+    }
   }
 
   private static boolean isTaken(FileChannel file) throws IOException {

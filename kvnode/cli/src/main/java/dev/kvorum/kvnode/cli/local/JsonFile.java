@@ -6,14 +6,10 @@ import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.kvorum.kvnode.cli.shell.FileSync;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /** A record in a JSON file that is replaced atomically: written beside it, forced, and renamed. */
@@ -40,22 +36,6 @@ record JsonFile<T>(Path path, Class<T> type) {
   }
 
   void write(T content) throws IOException {
-    Path aside = path.resolveSibling(path.getFileName() + ".new");
-    byte[] bytes = (JSON.writeValueAsString(content) + "\n").getBytes(StandardCharsets.UTF_8);
-    try (FileChannel file =
-        FileChannel.open(
-            aside,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.TRUNCATE_EXISTING)) {
-      for (ByteBuffer left = ByteBuffer.wrap(bytes); left.hasRemaining(); ) {
-        file.write(left);
-      }
-      file.force(true);
-    }
-    Files.move(aside, path, StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel directory = FileChannel.open(path.toAbsolutePath().getParent())) {
-      directory.force(true);
-    }
+    FileSync.replace(path, JSON.writeValueAsString(content) + "\n");
   }
 }

@@ -3,6 +3,8 @@ package dev.kvorum.kvnode.cli.local;
 import dev.kvorum.client.call.CredentialFiles;
 import dev.kvorum.client.tls.Keytool;
 import dev.kvorum.client.tls.PemFile;
+import dev.kvorum.kvnode.cli.shell.FileSync;
+import dev.kvorum.kvnode.engine.disk.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,9 +57,10 @@ record LocalCertificates(Path directory) {
     return variables;
   }
 
-  /** Whether one is missing, or the certificate expires soon. */
+  /** Whether one is missing or empty, or the certificate expires soon. */
   boolean areNeeded() throws IOException {
-    return !List.of(ca(), certificate(), key()).stream().allMatch(Files::exists)
+    return List.of(ca(), certificate(), key()).stream()
+            .anyMatch(file -> file.toFile().length() == 0)
         || PemFile.read(certificate())
             .certificates()
             .getFirst()
@@ -68,9 +71,9 @@ record LocalCertificates(Path directory) {
 
   /** The certificate is written last, so that a run that was interrupted is repeated. */
   void create() throws IOException {
-    Files.createDirectories(directory);
-    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+    Directories.makeAll(directory);
     Files.deleteIfExists(certificate());
+    FileSync.name(certificate());
     Keytool keytool = new Keytool(directory);
     Keytool.Validity validity = new Keytool.Validity(Instant.now(), DAYS);
     Keytool.Issued ca;
@@ -87,7 +90,9 @@ record LocalCertificates(Path directory) {
   }
 
   private static void write(Path file, String pem) throws IOException {
-    Files.writeString(file, pem);
-    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    FileSync.replace(
+        file,
+        pem,
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
   }
 }

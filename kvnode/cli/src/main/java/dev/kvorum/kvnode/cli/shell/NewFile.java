@@ -91,20 +91,23 @@ public final class NewFile implements Closeable {
     return out;
   }
 
-  /** Gives it its name, when all of it is on the disk. Returns warnings about lost rights. */
+  /** Syncs the file, and then gives it its name durably. Returns warnings about lost rights. */
   public List<String> complete() throws IOException {
     if (part.isEmpty()) {
+      FileSync.inPlace(file, out.getChannel());
       return List.of();
     }
     List<String> warnings =
         replace && Files.exists(file) ? FileRights.copy(file, part.get()) : List.of();
-    out.getFD().sync();
+    FileSync.content(out.getChannel());
     out.close();
     if (replace) {
       Files.move(part.get(), file, StandardCopyOption.ATOMIC_MOVE);
     } else {
       Files.move(part.get(), file); // refuses one that came meanwhile
     }
+    Files.delete(folderOf(part.get()));
+    FileSync.name(file);
     return warnings;
   }
 

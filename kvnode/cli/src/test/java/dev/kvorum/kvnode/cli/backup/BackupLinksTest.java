@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.ForeignFiles;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import java.io.ByteArrayOutputStream;
@@ -64,6 +65,20 @@ class BackupLinksTest {
     assertTrue(said.contains(file + " is a symbolic link"), said);
     assertTrue(
         Files.isSymbolicLink(link) && Files.exists(part(old)) && backup.point().isVerified());
+  }
+
+  @Test
+  void retentionLeavesAllThatOthersHavePutIntoAnyFolder() throws Exception {
+    Path part = part(backUp(0));
+    var foreign = new ForeignFiles(folder.resolve("elsewhere"));
+    foreign.plantBelow(root);
+
+    Manifest newest = backUp(100);
+    String said = keepOnly(newest);
+
+    foreign.assertUntouched();
+    assertFalse(Files.exists(part), said);
+    assertEquals(List.of(newest.id()), ids());
   }
 
   @Test

@@ -31,5 +31,12 @@ class LocalCertificatesTest {
     try (var left = Files.list(folder)) {
       assertEquals(List.of(files.ca(), files.certificate(), files.key()), left.sorted().toList());
     }
+
+    for (Path file : List.of(files.ca(), files.certificate(), files.key())) {
+      String pem = Files.readString(file);
+      Files.writeString(file, "");
+      assertTrue(files.areNeeded(), file + " is empty");
+      Files.writeString(file, pem);
+    }
   }
 }

@@ -11,7 +11,8 @@ missing_for() {
     cluster-clients) has go gcc && has_python && has_python_headers || echo 'Go, gcc, and Python with venv and its headers' ;;
     java-17) [ -n "$(java_17)" ] || echo 'a Java 17 in /usr/lib/jvm or JAVA_HOME_17_X64' ;;
     backup-drill | process-backups) has minio || has micromamba || echo 'minio, or micromamba to fetch it' ;;
-    long-storage | process-faults | process-damage | process-dates) has gcc || echo 'gcc' ;;
+    long-storage | process-faults | process-damage | process-dates | process-files) has gcc || echo 'gcc' ;;
+    power-loss) [ "$EUID" = 0 ] && [ -e /dev/loop-control ] && has mkfs.ext4 mkfs.xfs xfs_io || echo 'root, loop devices, e2fsprogs and xfsprogs' ;;
     bench) has go || echo 'Go' ;;
     recipes) has micromamba gcc openssl || echo 'micromamba, gcc and openssl' ;;
     browser) .ci/browser there || echo 'chromium and chromedriver' ;;

@@ -40,7 +40,12 @@ jobs:
       - uses: ./.github/actions/tools
         with:
           kubernetes: ${{ startsWith(matrix.part, 'e2e-') }}
-      - run: .ci/full ${{ matrix.part }}
+      - if: matrix.part != 'power-loss'
+        run: .ci/full ${{ matrix.part }}
+      - if: matrix.part == 'power-loss' # it mounts file systems
+        run: |
+          sudo apt-get install -y xfsprogs
+          sudo --preserve-env env "PATH=$PATH" unshare --mount .ci/full power-loss
       - name: Keep the logs and reports of a failure
         if: failure()
         uses: actions/upload-artifact@v4

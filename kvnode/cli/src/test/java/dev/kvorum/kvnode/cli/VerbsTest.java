@@ -15,6 +15,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,6 +93,22 @@ class VerbsTest {
     assertEquals(2, put.run("put", "a"));
     assertTrue(put.err().contains("standard input is closed"), put.err());
     assertTrue(store.values.isEmpty());
+  }
+
+  @Test
+  void onlyAMissingValueWithAnEmptyInputGetsAWarning() {
+    for (List<String> value : List.of(List.<String>of(), List.of("-"), List.of(""))) {
+      for (String input : List.of("", "text")) {
+        Typed put = typed().in(input.getBytes(StandardCharsets.UTF_8));
+        String[] words =
+            Stream.concat(Stream.of("put", "a"), value.stream()).toArray(String[]::new);
+        assertEquals(0, put.run(words), put.err());
+        assertEquals(value.isEmpty() && input.isEmpty(), put.err().contains("warning"), put.err());
+        Typed get = typed();
+        get.run("get", "a");
+        assertEquals(value.contains("") ? "" : input, get.out());
+      }
+    }
   }
 
   @Test

@@ -19,6 +19,11 @@ final class ValueSource {
    */
   private static final int READ_BYTES_MAX = 8 * 1024 * 1024;
 
+  /** An empty variable without quotes does this. Scripts may also mean it, so it is no error. */
+  private static final String EMPTY_BY_MISTAKE =
+      "kv put: warning: no value is given and standard input is empty, so the value is empty."
+          + " Give \"\" or - as the value to store an empty one without this warning.";
+
   private final CommandEnvironment commandEnvironment;
 
   ValueSource(CommandEnvironment commandEnvironment) {
@@ -36,7 +41,11 @@ final class ValueSource {
             "standard input is closed",
             "Give the value as text, or as @FILE, or open it: </dev/null");
       }
-      return readAll("standard input", commandEnvironment.in());
+      byte[] value = readAll("standard input", commandEnvironment.in());
+      if (word.isEmpty() && value.length == 0) {
+        commandEnvironment.err().println(EMPTY_BY_MISTAKE);
+      }
+      return value;
     }
     if (source.startsWith("@")) {
       return readFile(FileArguments.path(source.substring(1), commandEnvironment.environment()));

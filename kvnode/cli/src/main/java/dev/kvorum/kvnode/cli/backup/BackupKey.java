@@ -38,6 +38,9 @@ final class BackupKey {
   private static final int TAG_BITS = 128;
   private static final int FILE_BYTES_MAX = 256;
 
+  /** The mark of UTF-8, and the two marks of UTF-16. */
+  private static final String BYTE_ORDER_MARK = "^(\\xef\\xbb\\xbf|\\xff\\xfe|\\xfe\\xff)";
+
   private final SecretKeySpec key;
   private final byte[] fingerprint;
   private final SecureRandom random = new SecureRandom();
@@ -68,7 +71,12 @@ final class BackupKey {
   }
 
   private static BackupKey parse(byte[] bytes, String origin) {
-    String text = new String(bytes, StandardCharsets.ISO_8859_1).strip();
+    // In UTF-16 of either byte order, each character of a key has a zero byte beside it.
+    String text =
+        new String(bytes, StandardCharsets.ISO_8859_1)
+            .replaceFirst(BYTE_ORDER_MARK, "")
+            .replace("\0", "")
+            .strip();
     if (text.matches("\\p{XDigit}{64}")) {
       return new BackupKey(HexFormat.of().parseHex(text));
     }
@@ -78,7 +86,8 @@ final class BackupKey {
     if (bytes.length != KEY_BYTES) {
       throw CommandFailedException.usage(
           origin + " has no key: that is 32 bytes, also in hexadecimal or base64",
-          "Make one by 'openssl rand -hex 32 > FILE', and keep a copy away from the cluster.");
+          "Existing backups need the key that they were made with. For new ones, make a key by"
+              + " 'openssl rand -hex 32 > FILE', and keep a copy away from the cluster.");
     }
     return new BackupKey(bytes);
   }

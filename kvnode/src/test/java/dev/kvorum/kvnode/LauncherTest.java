@@ -149,6 +149,18 @@ class LauncherTest {
     assertFalse(Files.exists(folder.resolve("maven")), "an installation builds nothing");
   }
 
+  @Test
+  void javaGetsOnlyLocalesThatExistAndHasUtf8() throws Exception {
+    program("jdk 25/bin/java", "#!/bin/sh\nlocale charmap 2>&1\n"); // it complains of missing ones
+    for (String variable : List.of("LANG", "LC_ALL", "LC_CTYPE", "LC_TIME", "LC_PAPER")) {
+      for (String locale : List.of("xx_XX.UTF-8", "UTF-8", "xx_XX", "C", "C.UTF-8", "")) {
+        environment.put(variable, locale);
+        assertEquals("UTF-8\n", kv("get", "a").out(), variable + "=" + locale);
+      }
+      environment.remove(variable);
+    }
+  }
+
   /** As /usr/bin/java of macOS: it runs that of JAVA_HOME, even itself. This one gives up then. */
   private void applesLauncher() throws IOException {
     for (String name : List.of("java", "javac")) {

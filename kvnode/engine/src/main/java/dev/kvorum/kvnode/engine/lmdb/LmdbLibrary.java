@@ -14,29 +14,41 @@ import org.lmdbjava.Env;
 import org.lmdbjava.Meta;
 
 /**
- * Loads LMDB's native code, which lmdbjava first unpacks from its jar into a directory.
+ * Loads the native code of LMDB and of jffi, which they first unpack from their jars.
  *
- * <p>That directory is {@code -Dlmdbjava.extract.dir} if set, otherwise the temporary directory. It
- * must be writable and not mounted noexec. The file is deleted as soon as it is loaded; lmdbjava
- * would delete it at exit, so a killed process would leave it behind.
+ * <p>They unpack it into {@code -Dlmdbjava.extract.dir} if that is set. Otherwise they use the
+ * temporary directory, or the database's own where the temporary one is read-only or mounted
+ * noexec. The files are deleted as soon as they are loaded; lmdbjava would delete its file at exit,
+ * so a killed process would leave it behind.
  */
 final class LmdbLibrary {
 
   private static final String EXTRACT_DIR = "lmdbjava.extract.dir";
+  private static final String JFFI_EXTRACT_DIR = "jffi.extract.dir";
+  private static final String PREFIX = "kvorum-lmdb-";
 
   private static boolean loaded;
 
   private LmdbLibrary() {}
 
-  static Env.Builder<ByteBuffer> env() {
+  static Env.Builder<ByteBuffer> env(Path database) {
+    load(database);
+    return Env.create(ByteBufferProxy.PROXY_OPTIMAL);
+  }
+
+  private static synchronized void load(Path database) {
+    if (loaded) {
+      return;
+    }
+    Path directory = directory(database);
     try {
-      load();
-      return Env.create(ByteBufferProxy.PROXY_OPTIMAL);
+      loadFrom(Files.createTempDirectory(directory, PREFIX));
+      loaded = true;
     } catch (IOException | RuntimeException | LinkageError e) {
       throw new EngineException(
           Reason.NATIVE_LIBRARY,
           "LMDB's native library can't be unpacked into or loaded from "
-              + directory()
+              + directory
               + ": set -Dlmdbjava.extract.dir to a directory that is writable and not mounted"
               + " noexec, and give the JVM --add-opens java.base/java.nio=ALL-UNNAMED and"
               + " --add-opens java.base/sun.nio.ch=ALL-UNNAMED ("
@@ -46,25 +58,38 @@ final class LmdbLibrary {
     }
   }
 
-  private static synchronized void load() throws IOException {
-    if (loaded) {
-      return;
-    }
-    Path own = Files.createTempDirectory(Path.of(directory()), "kvorum-lmdb-");
+  private static void loadFrom(Path scratch) throws IOException {
     Optional<String> given = Optional.ofNullable(System.getProperty(EXTRACT_DIR));
-    System.setProperty(EXTRACT_DIR, own.toString());
+    System.setProperty(EXTRACT_DIR, scratch.toString());
+    System.getProperties().putIfAbsent(JFFI_EXTRACT_DIR, scratch.toString());
     try {
-      Meta.version(); // the first native call loads the library
-      loaded = true;
+      Meta.version(); // the first native call loads the libraries
+      var _ = ByteBufferProxy.PROXY_OPTIMAL; // this fails without --add-opens
     } finally {
       given.ifPresentOrElse(
           before -> System.setProperty(EXTRACT_DIR, before),
           () -> System.clearProperty(EXTRACT_DIR));
-      Directories.delete(own);
+      System.getProperties().remove(JFFI_EXTRACT_DIR, scratch.toString());
+      Directories.delete(scratch);
     }
   }
 
-  private static String directory() {
-    return System.getProperty(EXTRACT_DIR, System.getProperty("java.io.tmpdir"));
+  /** A library that has failed to load can't be tried again, so the choice comes first. */
+  private static Path directory(Path database) {
+    Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+    return Optional.ofNullable(System.getProperty(EXTRACT_DIR))
+        .map(Path::of)
+        .orElseGet(() -> canHoldPrograms(temporary) ? temporary : database);
+  }
+
+  private static boolean canHoldPrograms(Path directory) {
+    try {
+      Path probe = Files.createTempFile(directory, PREFIX, "");
+      boolean isExecutable = probe.toFile().setExecutable(true) && Files.isExecutable(probe);
+      Files.delete(probe);
+      return isExecutable;
+    } catch (IOException e) {
+      return false;
+    }
   }
 }

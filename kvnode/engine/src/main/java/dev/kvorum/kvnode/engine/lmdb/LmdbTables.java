@@ -96,7 +96,7 @@ public final class LmdbTables implements TableLibrary {
   static Env<ByteBuffer> environment(Path directory, long wantedBytes, EnvFlags... flags) {
     long neededBytes = 2 * directory.resolve("data.mdb").toFile().length();
     try {
-      return LmdbLibrary.env()
+      return LmdbLibrary.env(directory)
           .setMapSize(Math.max(wantedBytes, neededBytes))
           .setMaxReaders(READERS_MAX)
           .open(directory.toFile(), flags);

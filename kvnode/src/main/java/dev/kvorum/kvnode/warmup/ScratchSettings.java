@@ -7,6 +7,7 @@ import dev.kvorum.client.tls.PemFile;
 import dev.kvorum.kvnode.access.AccessMode;
 import dev.kvorum.kvnode.config.NodeConfig;
 import dev.kvorum.kvnode.config.SecurityConfig;
+import dev.kvorum.kvnode.config.SettingSources;
 import dev.kvorum.kvnode.config.TracingConfig;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.log.SyncPolicy;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -73,7 +75,8 @@ record ScratchSettings(NodeConfig real) {
         Duration.ZERO,
         1,
         MIB,
-        MIB);
+        MIB,
+        new SettingSources(Map.of()));
   }
 
   /**

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
@@ -40,18 +41,24 @@ record ConfigFile(Path path, String text) {
   private static final Pattern NUMBER =
       Pattern.compile("\\+?(0x\\p{XDigit}[\\p{XDigit}_]{0,14}|[1-9][0-9_]{0,17})");
 
-  static ConfigFile read(Path path) {
+  /**
+   * @param subject the setting that names the file, for messages
+   */
+  static ConfigFile read(Path path, String subject) {
     try {
       return new ConfigFile(path, Files.readString(path));
-    } catch (NoSuchFileException e) {
-      throw unreadable(path, "it does not exist");
-    } catch (AccessDeniedException e) {
-      throw unreadable(path, "this user has no permission");
-    } catch (CharacterCodingException e) {
-      throw unreadable(path, "it has another encoding than UTF-8; save it as UTF-8");
     } catch (IOException e) {
-      throw unreadable(path, String.valueOf(e.getMessage()));
+      throw new ConfigException(subject + " can't be read: " + reason(e));
     }
+  }
+
+  private static String reason(IOException failure) {
+    return switch (failure) {
+      case NoSuchFileException _ -> "it does not exist";
+      case AccessDeniedException _ -> "this user has no permission";
+      case CharacterCodingException _ -> "it has another encoding than UTF-8; save it as UTF-8";
+      default -> String.valueOf(failure.getMessage());
+    };
   }
 
   /** By name, in the order of the file. The items of a list are joined with commas. */
@@ -61,7 +68,8 @@ record ConfigFile(Path path, String text) {
       if (!(entry.getKeyNode() instanceof ScalarNode key)) {
         throw refusal(entry.getKeyNode(), FORM);
       }
-      var setting = new Setting(value(key, entry.getValueNode()), source(key));
+      String source = key.getValue() + " in " + place(key.getStartMark());
+      var setting = new Setting(value(key, entry.getValueNode()), source);
       Setting earlier = settings.putIfAbsent(key.getValue(), setting);
       if (earlier != null && !earlier.value().equals(setting.value())) {
         throw refusal(
@@ -95,14 +103,22 @@ record ConfigFile(Path path, String text) {
     try {
       new Yaml().composeAll(new StringReader(text)).forEach(documents::add);
     } catch (MarkedYAMLException e) {
-      throw unreadable(
-          path,
-          "line %d: %s. Check the indentation, and quote values with special characters"
-              .formatted(e.getProblemMark().getLine() + 1, e.getProblem()));
+      throw refusal(
+          start(e),
+          "it can't be read as YAML: %s. Check the indentation, and quote values with special characters"
+              .formatted(e.getProblem()));
     } catch (YAMLException e) {
-      throw unreadable(path, String.valueOf(e.getMessage()));
+      throw new ConfigException(
+          "file %s can't be read as YAML: %s".formatted(path, e.getMessage()));
     }
     return documents;
+  }
+
+  /** An open quote or bracket is noticed only at the end of the file, far from the mistake. */
+  private static Mark start(MarkedYAMLException mistake) {
+    boolean isInValue =
+        mistake.getContextMark() != null && !String.valueOf(mistake.getContext()).contains("block");
+    return isInValue ? mistake.getContextMark() : mistake.getProblemMark();
   }
 
   private static boolean isEmpty(Node document) {
@@ -145,15 +161,17 @@ record ConfigFile(Path path, String text) {
     }
   }
 
-  private String source(Node node) {
-    return "file %s, line %d".formatted(path, node.getStartMark().getLine() + 1);
+  private String place(Mark mark) {
+    return "file %s, line %d".formatted(path, mark.getLine() + 1);
   }
 
   private ConfigException refusal(Node node, String reason) {
-    return new ConfigException(source(node) + ": " + reason);
+    return refusal(node.getStartMark(), reason);
   }
 
-  private static ConfigException unreadable(Path path, String reason) {
-    return new ConfigException("the configuration file " + path + " can't be read: " + reason);
+  private ConfigException refusal(Mark mark, String reason) {
+    String line = text.lines().skip(mark.getLine()).findFirst().orElse("").strip();
+    return new ConfigException(
+        place(mark) + ": " + reason + (line.isEmpty() ? "" : ". The line is: " + line));
   }
 }

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.config;
 import dev.kvorum.kvnode.access.AllowedSites;
 import dev.kvorum.kvnode.control.bootstrap.BootstrapPlan;
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.engine.rocksdb.RocksDbOptions;
 import dev.kvorum.kvnode.kube.KubeCluster;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -13,18 +14,18 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /**
  * Reads a node's configuration: {@code kvorum.yaml}, then the environment, then flags. A name is
@@ -36,19 +37,11 @@ public final class ConfigReader {
   private static final long BACKGROUND_RATE_MIN = 1 << 20;
 
   private static final String PREFIX = "KVORUM_";
-  private static final int PORT_MAX = 65_535;
   private static final int REPLICA_THREADS_MAX = 64;
-  private static final String DEFAULT_FILE = "kvorum.yaml";
   private static final int REPLICAS_USUAL = 3;
-
-  /** A name, an address of IPv4, or one of IPv6 in brackets. */
-  private static final Pattern HOST = Pattern.compile("[\\w.-]+|\\[[0-9a-fA-F:.%\\w]+]");
 
   private static final String ADDRESSES =
       "a list of addresses of peers, as 10.0.0.1,10.0.0.2:7080,db3";
-
-  private static final Pattern BARE_IPV6 =
-      Pattern.compile("[0-9a-fA-F:.]*:[0-9a-fA-F:.]*:[\\w:.%]*");
 
   /** Environment variables of the launcher and the client, which nodes ignore. */
   private static final Set<String> NOT_FOR_NODES =
@@ -66,6 +59,7 @@ public final class ConfigReader {
           "lock-token");
 
   private final Map<String, Setting> given = new TreeMap<>();
+  private final SettingSources sources = new SettingSources(given);
   private final Map<String, String> environment;
 
   private ConfigReader(Map<String, String> environment) {
@@ -77,47 +71,49 @@ public final class ConfigReader {
    */
   public static NodeConfig read(Map<String, String> flags, Map<String, String> environment) {
     var reader = new ConfigReader(environment);
-    Map<String, String> environmentNames = new LinkedHashMap<>();
-    environment.forEach(
-        (name, value) -> {
-          if (name.startsWith(PREFIX)) {
-            String setting =
-                name.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-');
-            environmentNames.put(setting, value);
-          }
-        });
-    Optional<ConfigFile> file =
-        reader.file(
-            Optional.ofNullable(flags.get("config"))
-                .or(() -> Optional.ofNullable(environmentNames.get("config"))));
+    Map<String, Setting> overrides = overrides(flags, environment);
+    Optional.ofNullable(overrides.get("config")).ifPresent(named -> reader.set("config", named));
+    Optional<ConfigFile> file = reader.file();
     file.ifPresent(reader::setAll);
-    environmentNames.forEach(
-        (name, value) -> {
-          if (!NOT_FOR_NODES.contains(name)) {
-            reader.set(
-                name,
-                value,
-                "environment " + PREFIX + name.toUpperCase(Locale.ROOT).replace('-', '_'));
-          }
-        });
-    flags.forEach((name, value) -> reader.set(name, value, "flag --" + name));
+    overrides.forEach(reader::set);
     NodeConfig config = reader.config();
+    reader.requireDistinctPorts(config);
+    reader.requireMemoryForRocksDb(config);
     Setting data = reader.given.get("data");
-    if (data != null && !flags.containsKey("data") && !environmentNames.containsKey("data")) {
+    if (data != null && !overrides.containsKey("data")) {
       MisreadDataPath.check(file.orElseThrow(), data, Path.of(""));
     }
     return config;
   }
 
-  private Optional<ConfigFile> file(Optional<String> named) {
-    return Optional.of(expand(named.orElse(DEFAULT_FILE)))
-        .filter(path -> named.isPresent() || Files.exists(path))
-        .map(ConfigFile::read);
+  /** The settings that win over the file. */
+  private static Map<String, Setting> overrides(
+      Map<String, String> flags, Map<String, String> environment) {
+    Map<String, Setting> overrides = new LinkedHashMap<>();
+    environment.forEach(
+        (variable, value) -> {
+          if (variable.startsWith(PREFIX)) {
+            String name =
+                variable.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-');
+            overrides.put(name, new Setting(value, "environment " + variable));
+          }
+        });
+    overrides.keySet().removeAll(NOT_FOR_NODES);
+    flags.forEach((name, value) -> overrides.put(name, new Setting(value, "flag --" + name)));
+    return overrides;
+  }
+
+  private Optional<ConfigFile> file() {
+    return Optional.of(path("config"))
+        .filter(path -> given.containsKey("config") || Files.exists(path))
+        .map(path -> ConfigFile.read(path, sources.describe("config")));
   }
 
   private void setAll(ConfigFile file) {
-    file.settings().forEach((name, setting) -> set(name, setting.value(), setting.source()));
-    if (!Set.of("", DEFAULT_FILE).contains(text("config"))
+    Map<String, Setting> settings = file.settings();
+    settings.forEach(this::set);
+    if (settings.containsKey("config")
+        && !Set.of("", Settings.ALL.get("config")).contains(text("config"))
         && !file.path().toAbsolutePath().normalize().endsWith(path("config").normalize())) {
       throw wrong(
           "config",
@@ -125,17 +121,17 @@ public final class ConfigReader {
     }
   }
 
-  private void set(String name, String value, String source) {
+  private void set(String name, Setting setting) {
     if (!Settings.ALL.containsKey(name)) {
       throw new ConfigException(
           "%s: there is no setting '%s'%s. All settings: %s"
               .formatted(
-                  source,
+                  setting.source(),
                   name,
                   Settings.closest(name).map(near -> "; did you mean '" + near + "'?").orElse(""),
                   String.join(", ", Settings.ALL.keySet())));
     }
-    given.put(name, new Setting(value, source));
+    given.put(name, setting);
   }
 
   private NodeConfig config() {
@@ -154,7 +150,7 @@ public final class ConfigReader {
         port("client-port"),
         port("admin-port"),
         port("peer-port"),
-        text("advertise"),
+        advertise(),
         sync(),
         duration("request-timeout"),
         duration("drain-timeout"),
@@ -172,13 +168,39 @@ public final class ConfigReader {
         WarmUpSetting.read(this),
         replicaThreads(),
         bytes("block-cache"),
-        bytes("write-buffers"));
+        bytes("write-buffers"),
+        sources);
+  }
+
+  /** Otherwise the node would report a taken port, and its supervisor would try again for ever. */
+  private void requireDistinctPorts(NodeConfig config) {
+    List<String> names = new ArrayList<>(List.of("client-port", "admin-port", "peer-port"));
+    if (config.security().tls().isPresent()) {
+      names.addAll(List.of("client-tls-port", "admin-tls-port"));
+    }
+    Map<Integer, String> nameByPort = new HashMap<>();
+    for (String name : names) {
+      String other = nameByPort.putIfAbsent(port(name), name);
+      if (other != null && port(name) != 0) {
+        throw refusal(
+            name, "is the same port as %s; change one of them".formatted(sources.describe(other)));
+      }
+    }
+  }
+
+  /** Nodes with another engine can run with less, so they only get a warning. */
+  private void requireMemoryForRocksDb(NodeConfig config) {
+    if (config.form().filter(plan -> plan.engine() == EngineKind.ROCKSDB).isPresent()) {
+      for (String name : List.of("block-cache", "write-buffers")) {
+        if (bytes(name) < RocksDbOptions.MEMORY_BYTES_MIN) {
+          throw wrong(name, "a size with its unit from 1Mi on, as 64Mi");
+        }
+      }
+    }
   }
 
   String text(String name) {
-    return Optional.ofNullable(given.get(name))
-        .map(Setting::value)
-        .orElseGet(() -> Objects.requireNonNull(Settings.ALL.get(name)));
+    return sources.text(name);
   }
 
   private static String nameOf(Path data) {
@@ -189,7 +211,8 @@ public final class ConfigReader {
   Path path(String name) {
     try {
       if (!text(name).isBlank()) {
-        return expand(text(name));
+        return TildePath.expand(text(name), environment)
+            .orElseThrow(() -> refusal(name, "has an unknown home directory: write the full path"));
       }
     } catch (InvalidPathException e) {
       // refused below
@@ -197,23 +220,41 @@ public final class ConfigReader {
     throw wrong(name, "a path");
   }
 
-  private Path expand(String path) {
-    return TildePath.expand(path, environment)
+  private String host() {
+    return HostText.host(text("host").strip())
         .orElseThrow(
             () ->
-                new ConfigException(
-                    "the home directory in '" + path + "' is unknown: write the full path"));
+                wrong(
+                    "host",
+                    "an address to listen on: write one name or IP address without a port, as"
+                        + " 127.0.0.1, or 0.0.0.0 for all"));
   }
 
-  private String host() {
-    if (text("host").isBlank()) {
-      throw wrong("host", "an address to listen on, as 127.0.0.1, or 0.0.0.0 for all");
+  /** A wildcard counts as no value, because other nodes would connect to themselves. */
+  private String advertise() {
+    String text = text("advertise").strip();
+    if (text.isEmpty()) {
+      return "";
     }
-    return text("host");
+    int port = port("peer-port");
+    PeerAddress address =
+        HostText.address(text, port)
+            .orElseThrow(() -> wrong("advertise", "one name or IP address, as db1 or 10.0.0.1"));
+    if (address.port() != port) {
+      throw refusal(
+          "advertise",
+          "has another port than peer-port, %d, to which other nodes connect: leave the port out"
+              .formatted(port));
+    }
+    return HostText.isWildcard(address.host()) ? "" : address.host();
   }
 
+  /** A host without a port gets the default peer port. */
   private List<PeerAddress> addresses(String name) {
-    return list(name).stream().map(text -> address(name, text)).toList();
+    int defaultPort = Integer.parseInt(Settings.ALL.get("peer-port"));
+    return list(name).stream()
+        .map(text -> HostText.address(text, defaultPort).orElseThrow(() -> wrong(name, ADDRESSES)))
+        .toList();
   }
 
   /**
@@ -222,8 +263,7 @@ public final class ConfigReader {
    */
   private Optional<BootstrapPlan> form() {
     List<PeerAddress> nodes = addresses("form");
-    if (given.containsKey("form") && nodes.isEmpty()
-        || !nodes.stream().map(PeerAddress::host).allMatch(ConfigReader::isHost)) {
+    if (given.containsKey("form") && nodes.isEmpty()) {
       throw wrong("form", ADDRESSES);
     }
     int shards = number("form-shards", ClusterState.SHARDS_MAX);
@@ -231,15 +271,16 @@ public final class ConfigReader {
     if (nodes.isEmpty()) {
       for (String more : List.of("form-shards", "form-engine", "form-replication-factor")) {
         if (given.containsKey(more)) {
-          throw new ConfigException("'%s' has no effect without 'form'".formatted(more));
+          throw refusal(more, "has no effect without 'form'");
         }
       }
       return Optional.empty();
     }
     for (String other : List.of("join", "cluster-file")) {
       if (!text(other).isEmpty()) {
-        throw new ConfigException(
-            "leave 'form' or '%s' out: with 'form' a node joins by itself if the cluster exists"
+        throw refusal(
+            other,
+            "conflicts with 'form', so leave 'form' or '%s' out: with 'form' a node joins by itself if the cluster exists"
                 .formatted(other));
       }
     }
@@ -255,10 +296,6 @@ public final class ConfigReader {
       throw wrong("form-replication-factor", "odd: an even number bears no more failures");
     }
     return Optional.of(new BootstrapPlan(nodes, shards, engine, replicas));
-  }
-
-  private static boolean isHost(String text) {
-    return HOST.matcher(text).matches() || BARE_IPV6.matcher(text).matches();
   }
 
   private int number(String name, int max) {
@@ -302,18 +339,6 @@ public final class ConfigReader {
         : Arrays.stream(text(name).split(",")).map(String::strip).toList();
   }
 
-  /** A host without a port gets the default peer port. */
-  private PeerAddress address(String name, String text) {
-    String port = ":" + Settings.ALL.get("peer-port");
-    String whole =
-        BARE_IPV6.matcher(text).matches()
-            ? "[" + text + "]" + port
-            : HOST.matcher(text).matches() ? text + port : text;
-    return PeerAddress.parse(whole)
-        .filter(address -> address.port() > 0 && address.port() <= PORT_MAX)
-        .orElseThrow(() -> wrong(name, ADDRESSES));
-  }
-
   /** Excludes the static settings: two ways to find a cluster could lead to two clusters. */
   private Optional<KubeCluster> kubernetes() {
     String discovery = text("discovery");
@@ -325,8 +350,9 @@ public final class ConfigReader {
     }
     for (String other : List.of("join", "form", "cluster-file")) {
       if (!text(other).isEmpty()) {
-        throw new ConfigException(
-            "with discovery=kubernetes leave '%s' out: the pods and the record are found over the API"
+        throw refusal(
+            other,
+            "conflicts with discovery=kubernetes, so leave '%s' out: the pods and the record are found over the API"
                 .formatted(other));
       }
     }
@@ -355,7 +381,7 @@ public final class ConfigReader {
 
   int port(String name) {
     String text = text(name);
-    if (!text.matches("[0-9]{1,5}") || Integer.parseInt(text) > PORT_MAX) {
+    if (!text.matches("[0-9]{1,5}") || Integer.parseInt(text) > Settings.PORT_MAX) {
       throw wrong(name, "a port from 0 (any free one) to 65535");
     }
     return Integer.parseInt(text);
@@ -392,7 +418,7 @@ public final class ConfigReader {
   private Optional<Duration> compareInterval() {
     String name = "compare-interval";
     Optional<Duration> interval = Quantities.longDuration(text(name));
-    if (interval.isEmpty() && !text(name).equals("off")) {
+    if (interval.isEmpty() && !SwitchText.isOff(text(name))) {
       throw wrong(
           name, "off, or a duration with its unit, from a minute to a year, as 24h or 168h");
     }
@@ -400,11 +426,11 @@ public final class ConfigReader {
   }
 
   private boolean autoRepair() {
-    return switch (text("auto-repair")) {
-      case "on" -> true;
-      case "off" -> false;
-      default -> throw wrong("auto-repair", "on or off");
-    };
+    String text = text("auto-repair");
+    if (!SwitchText.isOn(text) && !SwitchText.isOff(text)) {
+      throw wrong("auto-repair", "on or off");
+    }
+    return SwitchText.isOn(text);
   }
 
   private OptionalLong backgroundRate() {
@@ -425,7 +451,13 @@ public final class ConfigReader {
   }
 
   ConfigException wrong(String name, String allowed) {
-    String source = Optional.ofNullable(given.get(name)).map(Setting::source).orElse("default");
-    return new ConfigException("%s: '%s' is not %s".formatted(source, text(name), allowed));
+    return refusal(name, "is not " + allowed);
+  }
+
+  /**
+   * @param reason continues a sentence whose subject is the value
+   */
+  ConfigException refusal(String name, String reason) {
+    return new ConfigException(sources.describe(name) + " " + reason);
   }
 }

@@ -57,6 +57,7 @@ import java.util.OptionalLong;
  * @param blockCacheBytes RocksDB's block cache
  * @param writeBufferBytes memory of RocksDB, LMDB or LevelDB for unflushed writes, over all
  *     replicas; for the latter two it is on the heap, and within its budget
+ * @param sources where the values came from, for messages
  */
 public record NodeConfig(
     String name,
@@ -89,7 +90,8 @@ public record NodeConfig(
     Duration warmUp,
     int replicaThreads,
     long blockCacheBytes,
-    long writeBufferBytes) {
+    long writeBufferBytes,
+    SettingSources sources) {
 
   public String advertisedHost() {
     return advertise.isEmpty() ? host : advertise;

@@ -17,13 +17,14 @@ record SecurityConfigReader(ConfigReader settings, Optional<KubeCluster> kuberne
     Optional<TlsSettings> tls = tls();
     boolean clientsNeedTls = clientsNeedTls();
     if (clientsNeedTls && tls.isEmpty()) {
-      throw new ConfigException("tls-clients=required needs tls-nodes=preferred or required");
+      throw settings.refusal("tls-clients", "needs tls-nodes=preferred or required");
     }
     AccessMode access = access();
     if (access == AccessMode.ENFORCED
         && tls.filter(own -> own.mode() == TlsSettings.Mode.REQUIRED).isEmpty()) {
-      throw new ConfigException(
-          "access=enforced needs tls-nodes=required: otherwise a client that is refused reads"
+      throw settings.refusal(
+          "access",
+          "needs tls-nodes=required: otherwise a client that is refused reads"
               + " everything on the peer port");
     }
     return new SecurityConfig(
@@ -36,8 +37,7 @@ record SecurityConfigReader(ConfigReader settings, Optional<KubeCluster> kuberne
 
   private Optional<TlsSettings> tls() {
     return switch (settings.text("tls-nodes")) {
-      // All are the same to YAML, so tools that rewrite the file may replace one with another.
-      case "off", "Off", "OFF", "false", "False", "FALSE", "no", "No", "NO" -> withoutTls();
+      case String text when SwitchText.isOff(text) -> withoutTls();
       case "preferred" -> Optional.of(tls(TlsSettings.Mode.PREFERRED));
       case "required" -> Optional.of(tls(TlsSettings.Mode.REQUIRED));
       default -> throw settings.wrong("tls-nodes", "off, preferred or required");
@@ -47,9 +47,8 @@ record SecurityConfigReader(ConfigReader settings, Optional<KubeCluster> kuberne
   private Optional<TlsSettings> withoutTls() {
     for (String file : FILES) {
       if (!settings.text(file).isBlank()) {
-        throw new ConfigException(
-            "'%s' has no effect with tls-nodes=off: set tls-nodes to preferred or required"
-                .formatted(file));
+        throw settings.refusal(
+            file, "has no effect with tls-nodes=off: set tls-nodes to preferred or required");
       }
     }
     return Optional.empty();
@@ -58,8 +57,8 @@ record SecurityConfigReader(ConfigReader settings, Optional<KubeCluster> kuberne
   private TlsSettings tls(TlsSettings.Mode mode) {
     for (String file : FILES) {
       if (settings.text(file).isBlank()) {
-        throw new ConfigException(
-            "'%s' is missing: TLS needs the files %s".formatted(file, String.join(", ", FILES)));
+        throw settings.refusal(
+            file, "names no file, but TLS needs all of " + String.join(", ", FILES));
       }
     }
     return new TlsSettings(
@@ -77,8 +76,9 @@ record SecurityConfigReader(ConfigReader settings, Optional<KubeCluster> kuberne
           .map(cluster -> "%s-peers.%s.svc".formatted(cluster.name(), cluster.namespace()))
           .orElseThrow(
               () ->
-                  new ConfigException(
-                      "'tls-name' is missing: the DNS name in the certificates of this cluster's"
+                  settings.refusal(
+                      "tls-name",
+                      "is empty, but TLS needs the DNS name in the certificates of this cluster's"
                           + " nodes, which tells them from others of the same CA"));
     }
     if (!AllowedSites.isHostName(name)) {

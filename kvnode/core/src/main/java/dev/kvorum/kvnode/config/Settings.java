@@ -12,6 +12,8 @@ final class Settings {
 
   static final Map<String, String> ALL = all();
 
+  static final int PORT_MAX = 65_535;
+
   /** The file may give these as YAML lists. */
   static final Set<String> LISTS = Set.of("join", "form", "allowed-hosts", "allowed-origins");
 

@@ -15,11 +15,11 @@ import java.util.Optional;
 public record TracingConfig(Duration slowRequest, Optional<URI> endpoint, double ratio) {
 
   private static final String TRACES_PATH = "/v1/traces";
-  private static final int PORT_MAX = 65_535;
 
   static TracingConfig read(ConfigReader settings) {
     String ratio = settings.text("tracing-ratio");
-    if (!ratio.matches("0([.][0-9]{1,9})?|1([.]0{1,9})?")) {
+    // YAML tools rewrite 0.00001 as 1.0e-05.
+    if (!ratio.matches("[0-9]*[.]?[0-9]+([eE]-[0-9]{1,2})?") || Double.parseDouble(ratio) > 1) {
       throw settings.wrong("tracing-ratio", "a number from 0 to 1, as 0.01");
     }
     return new TracingConfig(
@@ -33,7 +33,9 @@ public record TracingConfig(Duration slowRequest, Optional<URI> endpoint, double
     }
     try {
       var url = new URI(text);
-      if (text.matches("https?://[^@?#]*") && url.getHost() != null && url.getPort() <= PORT_MAX) {
+      if (text.matches("https?://(?!https?://)[^@?#]*")
+          && url.getHost() != null
+          && url.getPort() <= Settings.PORT_MAX) {
         return Optional.of(url.getPath().length() <= 1 ? url.resolve(TRACES_PATH) : url);
       }
     } catch (URISyntaxException e) {

@@ -18,16 +18,16 @@ final class WarmUpSetting {
 
   /** Zero for none. The first compiler alone is done before a warm-up has started. */
   static Duration read(ConfigReader settings) {
-    return switch (settings.text(NAME)) {
-      case "auto" -> hasSecondCompiler() && hasRoom() ? LIMIT_MAX : Duration.ZERO;
-      case "off", "false" -> // the same to YAML, so tools that rewrite the file may swap them
-          Duration.ZERO;
-      default ->
-          Quantities.duration(settings.text(NAME))
-              .filter(limit -> limit.compareTo(LIMIT_MAX) <= 0)
-              .orElseThrow(
-                  () -> settings.wrong(NAME, "auto, off, or a duration up to 20s, as 10s"));
-    };
+    String text = settings.text(NAME);
+    if (text.equals("auto")) {
+      return hasSecondCompiler() && hasRoom() ? LIMIT_MAX : Duration.ZERO;
+    }
+    if (SwitchText.isOff(text)) {
+      return Duration.ZERO;
+    }
+    return Quantities.duration(text)
+        .filter(limit -> limit.compareTo(LIMIT_MAX) <= 0)
+        .orElseThrow(() -> settings.wrong(NAME, "auto, off, or a duration up to 20s, as 10s"));
   }
 
   private static boolean hasRoom() {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.identity;
 
+import dev.kvorum.kvnode.config.HostText;
 import dev.kvorum.kvnode.config.NodeConfig;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeInfo;
@@ -11,7 +12,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -21,9 +21,6 @@ import java.util.stream.Stream;
  * @param port that it listens on
  */
 public record AdvertisedAddress(NodeConfig config, long node, int port) {
-
-  /** An address of all interfaces: other nodes would connect to themselves. */
-  private static final Pattern WILDCARD = Pattern.compile("0(\\.0){0,3}|[0:]*::[0:]*");
 
   /**
    * @param found its own address among those of {@code form}, if the formation has found it
@@ -35,7 +32,7 @@ public record AdvertisedAddress(NodeConfig config, long node, int port) {
     }
     return found
         .or(() -> before(known).filter(this::isToForm))
-        .or(() -> WILDCARD.matcher(config.host()).matches() ? toward(known) : Optional.empty())
+        .or(() -> HostText.isWildcard(config.host()) ? toward(known) : Optional.empty())
         .orElseGet(() -> new PeerAddress(config.host(), port));
   }
 
@@ -63,7 +60,7 @@ public record AdvertisedAddress(NodeConfig config, long node, int port) {
             .flatMap(info -> PeerAddress.parse(info.address()).stream());
     List<InetAddress> from =
         Stream.concat(others, config.peerHints().stream())
-            .filter(other -> !WILDCARD.matcher(other.host()).matches())
+            .filter(other -> !HostText.isWildcard(other.host()))
             .flatMap(other -> route(other).stream())
             .toList();
     return from.stream()

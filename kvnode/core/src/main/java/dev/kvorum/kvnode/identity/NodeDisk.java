@@ -48,7 +48,7 @@ public final class NodeDisk implements AutoCloseable {
     try {
       DataDirectory directory =
           DiskMembership.wasRemoved(opened.disk()) ? withoutRemoved(opened, config) : opened;
-      Optional<BootstrapRecord> record = record(config.clusterFile());
+      Optional<BootstrapRecord> record = record(config);
       record.ifPresent(found -> checkFounding(config, directory.home().identity(), found, limit));
       DiskMembership diskMembership = DiskMembership.of(directory.disk(), directory.home(), record);
       return new NodeDisk(directory, diskMembership, joinAddresses(config, diskMembership, record));
@@ -168,16 +168,19 @@ public final class NodeDisk implements AutoCloseable {
     directory.close();
   }
 
-  private static Optional<BootstrapRecord> record(Optional<Path> file) throws IOException {
+  private static Optional<BootstrapRecord> record(NodeConfig config) throws IOException {
+    Optional<Path> file = config.clusterFile();
     if (file.isEmpty() || !Files.exists(file.get())) {
       return Optional.empty();
     }
+    String subject = config.sources().describe("cluster-file");
     try {
       return Optional.of(
           MetaJson.decodeEdited(Files.readAllBytes(file.get()), BootstrapRecord.class));
     } catch (IllegalArgumentException e) {
-      throw new ConfigException(
-          "the cluster file " + file.get() + " can't be used: " + e.getMessage());
+      throw new ConfigException(subject + " can't be used: " + e.getMessage());
+    } catch (IOException e) {
+      throw new IOException(subject + " can't be read: " + e, e);
     }
   }
 }

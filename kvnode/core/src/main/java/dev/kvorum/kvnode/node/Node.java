@@ -1,9 +1,11 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.client.tls.TlsFileException;
 import dev.kvorum.kvnode.access.AccessMode;
 import dev.kvorum.kvnode.admission.Sharing;
 import dev.kvorum.kvnode.compare.ComparisonOptions;
 import dev.kvorum.kvnode.config.NodeConfig;
+import dev.kvorum.kvnode.config.SettingWarnings;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.ClusterViewClient;
 import dev.kvorum.kvnode.control.LeadershipQuery;
@@ -11,6 +13,7 @@ import dev.kvorum.kvnode.control.PropagationCheck;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.identity.NodeDisk;
 import dev.kvorum.kvnode.kube.PodDiscovery;
+import dev.kvorum.kvnode.log.DataDirectoryException;
 import dev.kvorum.kvnode.log.DiskSpace;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.Wal;
@@ -67,14 +70,28 @@ public final class Node implements AutoCloseable {
   /** Opens the disk and starts the node; returns before the cluster is ready. */
   public static Node start(NodeConfig config, WalListener walListener, NodeResources resources)
       throws IOException {
-    NodeDisk disk = NodeDisk.open(config);
+    SettingWarnings.of(config).forEach(line -> LOG.log(System.Logger.Level.WARNING, line));
+    NodeDisk disk = openDisk(config);
     try {
       var node = new Node(config, disk, walListener, resources);
       node.start();
       return node;
     } catch (IOException | RuntimeException e) {
       disk.close();
+      if (e instanceof TlsFileException) {
+        String files = config.sources().describeAll("tls-cert", "tls-key", "tls-ca", "tls-name");
+        throw new IOException("TLS can't start: %s (%s)".formatted(e.getMessage(), files), e);
+      }
       throw e;
+    }
+  }
+
+  private static NodeDisk openDisk(NodeConfig config) throws IOException {
+    try {
+      return NodeDisk.open(config);
+    } catch (DataDirectoryException e) {
+      throw new IOException(
+          config.sources().describe("data") + " can't be used: " + e.getMessage(), e);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.config;
 
+import static dev.kvorum.kvnode.config.SettingMistakesTest.meaning;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -65,7 +66,7 @@ class ConfigFileTest {
         "zone: a\nconfig: ./kvorum.yaml"
       })
   void harmlessNotationsMeanTheSame(String text) throws IOException {
-    assertEquals(read("zone: a"), read(text));
+    assertEquals(meaning(read("zone: a")), meaning(read(text)));
   }
 
   @Test
@@ -81,11 +82,11 @@ class ConfigFileTest {
   @Test
   void listsMayBeYamlLists() throws IOException {
     assertEquals(
-        read("form: 127.0.0.1:7185,127.0.0.1:7186"),
-        read("form:\n  - 127.0.0.1:7185\n  - 127.0.0.1:7186"));
+        meaning(read("form: 127.0.0.1:7185,127.0.0.1:7186")),
+        meaning(read("form:\n  - 127.0.0.1:7185\n  - 127.0.0.1:7186")));
     assertEquals(
-        read("join: a:1,no\nallowed-origins: '*'"),
-        read("join: [a:1, no]\nallowed-origins: ['*']\nallowed-hosts: []"));
+        meaning(read("join: a:1,no\nallowed-origins: '*'")),
+        meaning(read("join: [a:1, no]\nallowed-origins: ['*']\nallowed-hosts: []")));
   }
 
   @ParameterizedTest
@@ -100,7 +101,7 @@ class ConfigFileTest {
         "name: a;zone: !env ZONE | line 2: 'zone' has the unsupported tag !env",
         "zone: !!binary YQ== | line 1: 'zone' has the unsupported tag !!binary",
         "join: !env [A, b] | line 1: 'join' has the unsupported tag !env",
-        "zone: *east | line 1: found undefined alias",
+        "zone: *east | line 1: it can't be read as YAML: found undefined alias",
         "zone: null | line 1: 'zone' must have exactly one value",
         "zone: [a, b] | line 1: 'zone' must have exactly one value",
         "join: &self [a, *self] | line 1: 'join' must have exactly one value in each item",

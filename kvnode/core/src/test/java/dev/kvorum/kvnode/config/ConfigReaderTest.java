@@ -114,7 +114,9 @@ class ConfigReaderTest {
       assertSays(Map.of("form", wrong), Map.of(), "is not a list of addresses");
     }
     assertSays(
-        Map.of("form-engine", "lmdb"), Map.of(), "'form-engine' has no effect without 'form'");
+        Map.of("form-engine", "lmdb"),
+        Map.of(),
+        "--form-engine: 'lmdb' has no effect without 'form'");
     assertSays(Map.of("form", "a,b,a:7080"), Map.of(), "names each node once");
     assertSays(
         Map.of("form", "a,b,c,d", "form-replication-factor", "2"), Map.of(), "'2' is not odd");

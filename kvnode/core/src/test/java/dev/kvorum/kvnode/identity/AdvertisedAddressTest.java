@@ -55,7 +55,7 @@ class AdvertisedAddressTest {
   /** Other nodes would connect to themselves. */
   @Test
   void allInterfacesAreNoAddress() {
-    for (String host : List.of("0.0.0.0", "::", "0")) {
+    for (String host : List.of("0.0.0.0", "::", "[::]", "0:0:0:0:0:0:0:0", "0")) {
       assertEquals("127.0.0.1:7", address(Map.of("host", host, "join", "127.0.0.1:1")));
     }
     assertEquals(

@@ -28,6 +28,9 @@ public record RocksDbOptions(
   public static final RocksDbOptions DEFAULT =
       new RocksDbOptions(64 * MIB, 64 * MIB, 4 * MIB, 2, 1024);
 
+  /** The least that RocksDB needs for its block cache, and for its write buffers. */
+  public static final long MEMORY_BYTES_MIN = MIB;
+
   public RocksDbOptions {
     if (blockCacheBytes < MIB || writeBufferBytes < MIB || memtableBytes < MIB) {
       throw new IllegalArgumentException(
@@ -39,8 +42,13 @@ public record RocksDbOptions(
     }
   }
 
+  /** A size below {@link #MEMORY_BYTES_MIN} is raised to it. */
   public RocksDbOptions withMemory(long blockCache, long writeBuffers) {
     return new RocksDbOptions(
-        blockCache, writeBuffers, memtableBytes, backgroundJobs, openFilesMax);
+        Math.max(blockCache, MEMORY_BYTES_MIN),
+        Math.max(writeBuffers, MEMORY_BYTES_MIN),
+        memtableBytes,
+        backgroundJobs,
+        openFilesMax);
   }
 }

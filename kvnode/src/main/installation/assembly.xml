@@ -6,6 +6,23 @@
     <format>tar.gz</format>
   </formats>
   <fileSets>
+    <!-- The top folder and bin/ themselves. Without entries of their own, a strict umask at the unpacking closes them to other users. -->
+    <fileSet>
+      <directory>bin</directory>
+      <outputDirectory>/</outputDirectory>
+      <excludes>
+        <exclude>*/**</exclude>
+      </excludes>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>bin</directory>
+      <outputDirectory>bin</outputDirectory>
+      <excludes>
+        <exclude>*/**</exclude>
+      </excludes>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
     <fileSet>
       <directory>bin</directory>
       <outputDirectory>bin</outputDirectory>

@@ -12,6 +12,8 @@ missing_for() {
     java-17) [ -n "$(java_17)" ] || echo 'a Java 17 in /usr/lib/jvm or JAVA_HOME_17_X64' ;;
     backup-drill | process-backups) has minio || has micromamba || echo 'minio, or micromamba to fetch it' ;;
     long-storage | process-faults | process-damage | process-dates) has gcc || echo 'gcc' ;;
+    surroundings) [ "$EUID" = 0 ] && has unshare setpriv prlimit ip || echo 'root, util-linux and iproute2' ;;
+    systemd) [ "$EUID" = 0 ] && has podman debootstrap unshare ip || echo 'root, Podman, debootstrap and iproute2' ;;
     bench) has go || echo 'Go' ;;
     recipes) has micromamba gcc openssl || echo 'micromamba, gcc and openssl' ;;
     browser) .ci/browser there || echo 'chromium and chromedriver' ;;

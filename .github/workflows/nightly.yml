@@ -21,8 +21,8 @@ jobs:
       - uses: actions/checkout@v5
       - id: list
         shell: bash # with pipefail
-        # These two parts break one of several machines, and a runner's Kubernetes has only one.
-        run: .ci/full --list | grep -vxE 'e2e-(machines|zones)' | jq -Rnr '"parts=\([inputs])"' >>"$GITHUB_OUTPUT"
+        # The first two parts break one of several machines, and a runner's Kubernetes has only one. The others need root.
+        run: .ci/full --list | grep -vxE 'e2e-(machines|zones)|surroundings|systemd' | jq -Rnr '"parts=\([inputs])"' >>"$GITHUB_OUTPUT"
 
   full:
     needs: list

@@ -14,12 +14,17 @@ public record SettingSources(Map<String, Setting> given) {
     return setting(name).value();
   }
 
+  /** The flag, the variable or the line of the file that has set it, with its name. */
+  public String of(String name) {
+    return setting(name).source();
+  }
+
   /**
    * The subject of a message about a setting, such as {@code flag --host: 'db1'}. It has the name,
    * the source and the value.
    */
   public String describe(String name) {
-    return "%s: '%s'".formatted(setting(name).source(), text(name));
+    return "%s: '%s'".formatted(of(name), text(name));
   }
 
   /** For a failure that any of these settings may have caused. */

@@ -98,8 +98,9 @@ class SettingsProcessTest {
               Exception.class,
               () -> NodeServer.start(ConfigReader.read(settings, Map.of())).close());
       assertTrue(
-          failure instanceof IOException || failure instanceof ConfigException, failure::toString);
-      String subject = "flag --%s: '%s'".formatted(name, path);
+          failure instanceof IllegalStateException || failure instanceof ConfigException,
+          failure::toString);
+      String subject = "flag --%1$s: %1$s '%2$s'".formatted(name, path);
       assertTrue(failure.getMessage().contains(subject), failure::toString);
     }
   }

@@ -68,8 +68,7 @@ record ConfigFile(Path path, String text) {
       if (!(entry.getKeyNode() instanceof ScalarNode key)) {
         throw refusal(entry.getKeyNode(), FORM);
       }
-      String source = key.getValue() + " in " + place(key.getStartMark());
-      var setting = new Setting(value(key, entry.getValueNode()), source);
+      var setting = new Setting(value(key, entry.getValueNode()), place(key.getStartMark()));
       Setting earlier = settings.putIfAbsent(key.getValue(), setting);
       if (earlier != null && !earlier.value().equals(setting.value())) {
         throw refusal(

@@ -183,7 +183,8 @@ public final class ConfigReader {
       String other = nameByPort.putIfAbsent(port(name), name);
       if (other != null && port(name) != 0) {
         throw refusal(
-            name, "is the same port as %s; change one of them".formatted(sources.describe(other)));
+            name,
+            "is the same port as %s (%s): change one of them".formatted(other, sources.of(other)));
       }
     }
   }

@@ -3,6 +3,6 @@ package dev.kvorum.kvnode.config;
 /**
  * The value that a user has given a setting.
  *
- * @param source which setting it is and where it was set, for error messages
+ * @param source where it was set, for error messages
  */
 public record Setting(String value, String source) {}

@@ -14,17 +14,14 @@ public record SettingSources(Map<String, Setting> given) {
     return setting(name).value();
   }
 
-  /** The flag, the variable or the line of the file that has set it, with its name. */
+  /** The flag, the variable or the line of the file that has set it, or "default". */
   public String of(String name) {
     return setting(name).source();
   }
 
-  /**
-   * The subject of a message about a setting, such as {@code flag --host: 'db1'}. It has the name,
-   * the source and the value.
-   */
+  /** The subject of a message about a setting, such as {@code flag --host: host 'db1'}. */
   public String describe(String name) {
-    return "%s: '%s'".formatted(of(name), text(name));
+    return "%s: %s '%s'".formatted(of(name), name, text(name));
   }
 
   /** For a failure that any of these settings may have caused. */
@@ -34,8 +31,6 @@ public record SettingSources(Map<String, Setting> given) {
 
   private Setting setting(String name) {
     return Optional.ofNullable(given.get(name))
-        .orElseGet(
-            () ->
-                new Setting(Objects.requireNonNull(Settings.ALL.get(name)), "default of " + name));
+        .orElseGet(() -> new Setting(Objects.requireNonNull(Settings.ALL.get(name)), "default"));
   }
 }

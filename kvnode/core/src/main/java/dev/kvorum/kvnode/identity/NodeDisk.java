@@ -168,7 +168,7 @@ public final class NodeDisk implements AutoCloseable {
     directory.close();
   }
 
-  private static Optional<BootstrapRecord> record(NodeConfig config) throws IOException {
+  private static Optional<BootstrapRecord> record(NodeConfig config) {
     Optional<Path> file = config.clusterFile();
     if (file.isEmpty() || !Files.exists(file.get())) {
       return Optional.empty();
@@ -180,7 +180,7 @@ public final class NodeDisk implements AutoCloseable {
     } catch (IllegalArgumentException e) {
       throw new ConfigException(subject + " can't be used: " + e.getMessage());
     } catch (IOException e) {
-      throw new IOException(subject + " can't be read: " + e, e);
+      throw new IllegalStateException(subject + " can't be read: " + e, e);
     }
   }
 }

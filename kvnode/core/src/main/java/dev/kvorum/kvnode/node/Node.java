@@ -80,7 +80,8 @@ public final class Node implements AutoCloseable {
       disk.close();
       if (e instanceof TlsFileException) {
         String files = config.sources().describeAll("tls-cert", "tls-key", "tls-ca", "tls-name");
-        throw new IOException("TLS can't start: %s (%s)".formatted(e.getMessage(), files), e);
+        throw new IllegalStateException(
+            "TLS can't start: %s (%s)".formatted(e.getMessage(), files), e);
       }
       throw e;
     }
@@ -90,7 +91,7 @@ public final class Node implements AutoCloseable {
     try {
       return NodeDisk.open(config);
     } catch (DataDirectoryException e) {
-      throw new IOException(
+      throw new IllegalStateException(
           config.sources().describe("data") + " can't be used: " + e.getMessage(), e);
     }
   }

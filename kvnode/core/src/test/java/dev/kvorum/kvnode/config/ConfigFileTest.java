@@ -107,8 +107,8 @@ class ConfigFileTest {
         "join: &self [a, *self] | line 1: 'join' must have exactly one value in each item",
         "[a]: b | line 1: the file must have lines",
         "<<: {zone: a} | line 1: '<<'",
-        "config: secure.yaml | line 1: 'secure.yaml' is not read",
-        "zone: a;sync: no | line 2: 'no' is not always"
+        "config: secure.yaml | line 1: config 'secure.yaml' is not read",
+        "zone: a;sync: no | line 2: sync 'no' is not always"
       })
   void aRefusalNamesItsLine(String lines, String expected) {
     String message =

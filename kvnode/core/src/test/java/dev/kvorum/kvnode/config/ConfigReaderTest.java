@@ -114,9 +114,7 @@ class ConfigReaderTest {
       assertSays(Map.of("form", wrong), Map.of(), "is not a list of addresses");
     }
     assertSays(
-        Map.of("form-engine", "lmdb"),
-        Map.of(),
-        "--form-engine: 'lmdb' has no effect without 'form'");
+        Map.of("form-engine", "lmdb"), Map.of(), "form-engine 'lmdb' has no effect without 'form'");
     assertSays(Map.of("form", "a,b,a:7080"), Map.of(), "names each node once");
     assertSays(
         Map.of("form", "a,b,c,d", "form-replication-factor", "2"), Map.of(), "'2' is not odd");
@@ -149,7 +147,7 @@ class ConfigReaderTest {
     assertEquals(Optional.empty(), ConfigReader.read(Map.of(), Map.of()).kubernetes());
     assertSays(Map.of("join", "a:1"), pod, "leave 'join' out");
     assertSays(Map.of("cluster-file", "c.json"), pod, "leave 'cluster-file' out");
-    assertSays(Map.of("namespace", "a.b"), pod, "flag --namespace: 'a.b' is not a name");
+    assertSays(Map.of("namespace", "a.b"), pod, "flag --namespace: namespace 'a.b' is not a name");
     assertSays(Map.of("discovery", "kubernetes"), Map.of(), "'' is not a name of a-z");
     assertSays(Map.of("discovery", "dns"), Map.of(), "'dns' is not static or kubernetes");
   }
@@ -248,7 +246,10 @@ class ConfigReaderTest {
   void everyWrongValueIsNamedWithItsSource(String name, String wrong, String allowed)
       throws IOException {
     assertSays(
-        Map.of(name, wrong), Map.of(), "flag --" + name + ": '" + wrong + "' is not", allowed);
+        Map.of(name, wrong),
+        Map.of(),
+        "flag --%1$s: %1$s '%2$s' is not".formatted(name, wrong),
+        allowed);
     String variable = "KVORUM_" + name.toUpperCase(java.util.Locale.ROOT).replace('-', '_');
     assertSays(Map.of(), Map.of(variable, wrong), "environment " + variable, allowed);
     assertSays(file(name + ": '" + wrong + "'\n"), Map.of(), "file ", "kvorum.yaml", allowed);

@@ -79,8 +79,8 @@ class SecurityConfigTest {
   @CsvSource({
     "tls-cert=c, has no effect with tls-nodes=off",
     "tls-clients=required, needs tls-nodes",
-    "tls-nodes=required tls-cert=c tls-key=k, tls-ca: '' names no file",
-    FILES + "tls-nodes=required, tls-name: '' is empty",
+    "tls-nodes=required tls-cert=c tls-key=k, tls-ca '' names no file",
+    FILES + "tls-nodes=required, tls-name '' is empty",
     FILES + "tls-nodes=required tls-name=*.example, without a wildcard",
     "tls-nodes=true, preferred or required",
     "access=closed, observe or enforced"

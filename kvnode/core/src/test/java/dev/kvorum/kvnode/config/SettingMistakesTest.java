@@ -55,8 +55,7 @@ class SettingMistakesTest {
           given.check(
               () -> file(name, name + ": '" + value.replace("'", "''").strip() + "'\n"),
               faults,
-              name + " in file ",
-              "kvorum.yaml, line 1");
+              "kvorum.yaml, line 1: " + name + " '");
         }
       }
     }
@@ -128,7 +127,7 @@ class SettingMistakesTest {
   })
   void aValueThatCanNeverWorkIsRefused(String name, String value) {
     var refusal = assertThrows(ConfigException.class, () -> flag(name, value));
-    assertContains(refusal, "flag --" + name + ": '" + value + "'");
+    assertContains(refusal, "flag --" + name, "'" + value + "'");
   }
 
   @ParameterizedTest
@@ -138,7 +137,7 @@ class SettingMistakesTest {
         assertThrows(
             ConfigException.class,
             () -> ConfigReader.read(Map.of("form", "db1", name, "64"), Map.of()));
-    assertContains(refusal, "flag --" + name + ": '64'");
+    assertContains(refusal, "flag --" + name, "'64'");
     ConfigReader.read(Map.of("form", "db1", "form-engine", "lmdb", name, "64"), Map.of());
   }
 

@@ -196,7 +196,7 @@ class SettingMistakesTest {
       try {
         values.add(component.getAccessor().invoke(config));
       } catch (ReflectiveOperationException e) {
-        throw new AssertionError(e);
+        throw new LinkageError(e.getMessage(), e);
       }
     }
     values.remove(config.sources());

@@ -61,11 +61,11 @@ public enum SettingType {
   }
 
   public List<String> settings() {
-    return List.of(settings.split(" "));
+    return List.of(settings.split(" ", -1));
   }
 
   public List<String> samples() {
-    return List.of(samples.split(" "));
+    return List.of(samples.split(" ", -1));
   }
 
   boolean isOtherValue(String text) {

@@ -34,8 +34,8 @@ class SettingWarningsTest {
       })
   void aDoubtfulValueIsNamedWithItsSource(String flags, String subject) {
     Map<String, String> named =
-        Stream.of(flags.split(" "))
-            .map(flag -> flag.split("="))
+        Stream.of(flags.split(" ", -1))
+            .map(flag -> flag.split("=", -1))
             .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
     var warnings =
         new SettingWarnings(ConfigReader.read(named, Map.of()), SettingWarningsTest::resolve);

@@ -13,6 +13,8 @@ missing_for() {
     backup-drill | process-backups) has minio || has micromamba || echo 'minio, or micromamba to fetch it' ;;
     long-storage | process-faults | process-damage | process-dates | process-files) has gcc || echo 'gcc' ;;
     power-loss) [ "$EUID" = 0 ] && [ -e /dev/loop-control ] && has mkfs.ext4 mkfs.xfs xfs_io || echo 'root, loop devices, e2fsprogs and xfsprogs' ;;
+    surroundings) [ "$EUID" = 0 ] && has unshare setpriv prlimit ip || echo 'root, util-linux and iproute2' ;;
+    systemd) [ "$EUID" = 0 ] && has podman debootstrap unshare ip || echo 'root, Podman, debootstrap and iproute2' ;;
     bench) has go || echo 'Go' ;;
     recipes) has micromamba gcc openssl || echo 'micromamba, gcc and openssl' ;;
     browser) .ci/browser there || echo 'chromium and chromedriver' ;;

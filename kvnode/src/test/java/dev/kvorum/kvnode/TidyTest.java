@@ -59,6 +59,7 @@ class TidyTest {
           "access",
           "engine",
           "cpu",
+          "system",
           "leaderless",
           "text",
           "raft");
@@ -202,6 +203,18 @@ class TidyTest {
         assertTrue(!found.find(), () -> source.file() + " must not use " + found.group());
       }
     }
+  }
+
+  /** A scheduled executor drops a task after its first exception, and tells nobody. */
+  @Test
+  void aNodeRepeatsWorkOnlyWithRepeatedTask() {
+    var scheduling = Pattern.compile("scheduleWithFixedDelay|scheduleAtFixedRate");
+    assertEquals(
+        List.of(),
+        sources(MAIN).stream()
+            .filter(source -> scheduling.matcher(source.text()).find())
+            .map(Source::file)
+            .toList());
   }
 
   @Test

@@ -3,10 +3,13 @@ package dev.kvorum.kvnode.process;
 import dev.kvorum.kvnode.config.ConfigException;
 import dev.kvorum.kvnode.config.ConfigReader;
 import dev.kvorum.kvnode.config.NodeConfig;
+import dev.kvorum.kvnode.config.SettingSources;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.log.DataDirectoryException;
 import dev.kvorum.kvnode.log.WalDamagedException;
 import dev.kvorum.kvnode.node.NodeThreads;
+import dev.kvorum.kvnode.system.ListenPort;
+import dev.kvorum.kvnode.system.ProcessLimits;
 import dev.kvorum.kvnode.text.PrintableText;
 import dev.kvorum.kvnode.warmup.ScratchCluster;
 import java.io.IOException;
@@ -34,21 +37,36 @@ public final class NodeProcess {
   public static int run(Map<String, String> flags) {
     try {
       NodeConfig config = ConfigReader.read(flags, System.getenv());
-      Logging.begin();
-      Thread.setDefaultUncaughtExceptionHandler(
-          ScratchCluster.catchingOwnFailures(NodeThreads::haltIfFatal));
-      serve(config);
-      return 0;
+      return run(config, new SettingSources(flags, System.getenv()));
     } catch (ConfigException e) {
       complain(e.getMessage());
       return WRONG_USAGE;
+    }
+  }
+
+  private static int run(NodeConfig config, SettingSources sources) {
+    Logging.begin();
+    Thread.setDefaultUncaughtExceptionHandler(
+        ScratchCluster.catchingOwnFailures(NodeThreads::haltIfFatal));
+    // Helidon's threads would keep the process alive after an exception on this one.
+    Thread.currentThread().setUncaughtExceptionHandler(NodeThreads::halt);
+    ProcessLimits.OF_PROCESS.warnings().forEach(low -> LOG.log(System.Logger.Level.WARNING, low));
+    NodeThreads.limitCarriers(ProcessLimits.OF_PROCESS);
+    try {
+      JdkThreads.startAndWatch();
+      serve(config);
+      return 0;
+    } catch (ListenPort.UnavailableException e) {
+      complain(sources.of(e.setting()) + ": " + e.getMessage());
+      return REFUSED;
     } catch (DataDirectoryException
         | WalDamagedException
         | EngineException
         | IllegalStateException
         | IOException
-        | UncheckedIOException e) {
-      complain(e.getMessage());
+        | UncheckedIOException
+        | OutOfMemoryError e) { // for lack of a thread; for a full heap the JVM exits by itself
+      complain(StartFailures.describe(e, config.data()));
       LOG.log(System.Logger.Level.DEBUG, "the node can't start", e);
       return REFUSED;
     }

@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
+import dev.kvorum.kvnode.system.RestartingTask;
 import dev.kvorum.kvnode.tls.LiveTls;
 import dev.kvorum.kvnode.tracing.SpanExport;
 import dev.kvorum.kvnode.tracing.SpanSampler;
@@ -51,7 +52,10 @@ public final class NodeServer {
     this.servers = servers;
     this.spans = spans;
     warmUp = new WarmUp(config, node, NodeServer::startScratch);
-    sampler = Thread.ofVirtual().name("kvorum-samples").start(() -> samples.run(Clock.SYSTEM));
+    sampler =
+        Thread.ofVirtual()
+            .name("kvorum-samples")
+            .start(new RestartingTask(() -> samples.run(Clock.SYSTEM)));
   }
 
   public static NodeServer start(NodeConfig config) throws IOException {

@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.node.Node;
 import dev.kvorum.kvnode.node.WarmUpWindow;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
+import dev.kvorum.kvnode.system.ProcessLimits;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -43,7 +44,8 @@ public final class WarmUp {
     STOPPING("the node stops"),
     FAILED("the scratch cluster has failed"),
     NO_DISK_SPACE("the disk has too little space"),
-    NO_HEAP("requests need the heap");
+    NO_HEAP("requests need the heap"),
+    LOW_LIMITS("the process may have too few open files or threads");
 
     private final String reason;
 
@@ -116,6 +118,8 @@ public final class WarmUp {
       skip(End.NEEDED);
     } else if (node.spareDiskBytes() < ScratchCluster.DISK_BYTES) {
       skip(End.NO_DISK_SPACE);
+    } else if (ProcessLimits.OF_PROCESS.areLow()) {
+      skip(End.LOW_LIMITS);
     } else if (!heap.tryReserve(ScratchCluster.HEAP_BYTES)) {
       skip(End.NO_HEAP);
     } else {

@@ -62,11 +62,19 @@ public final class ConnectionMemory {
   /** Only a watch must stay, so a tenant's other connections can't use up this reserve. */
   private final FairPool ofWatches;
 
-  public ConnectionMemory(HeapBudget heap, int bytesEach, int connectionsMax) {
+  /**
+   * @param connectionsMax limits the lasting places
+   * @param socketsMax limits all places together, by the files that the process may open
+   */
+  public ConnectionMemory(HeapBudget heap, int bytesEach, int connectionsMax, int socketsMax) {
     account = heap.account(HeapShare.CONNECTIONS);
     this.bytesEach = bytesEach;
-    spareMax = SPARE_BYTES / bytesEach;
-    lastingMax = Math.clamp(account.limitBytes() / bytesEach - spareMax, 1, connectionsMax);
+    spareMax = Math.min(SPARE_BYTES / bytesEach, socketsMax / 2);
+    lastingMax =
+        Math.clamp(
+            account.limitBytes() / bytesEach - spareMax,
+            1,
+            Math.min(connectionsMax, socketsMax - spareMax));
     lasting = new Semaphore(lastingMax);
     spare = new Semaphore(spareMax, true);
     held = heap.ledger("connections");

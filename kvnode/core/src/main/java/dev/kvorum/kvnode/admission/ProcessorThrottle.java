@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.admission;
 
 import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.system.OptionalThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -86,8 +87,9 @@ public final class ProcessorThrottle {
 
     if ((known == null || (hasOthers && load.bytesInPeriod() > CHECK_BYTES))
         && !isAdjusting.get()
-        && isAdjusting.compareAndSet(false, true)) {
-      Thread.ofPlatform().daemon().name("kvorum-throttle").start(this::adjustWhileBusy);
+        && isAdjusting.compareAndSet(false, true)
+        && !OptionalThreads.tryStart("kvorum-throttle", this::adjustWhileBusy)) {
+      isAdjusting.set(false); // a later request tries again
     }
     return load;
   }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.health;
 
+import dev.kvorum.kvnode.system.EssentialTask;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
@@ -43,7 +44,7 @@ public final class ProcessPauses implements Runnable {
 
   private static ProcessPauses started() {
     var pauses = new ProcessPauses();
-    Thread.ofPlatform().daemon().name("kvorum-pauses").start(pauses);
+    Thread.ofPlatform().daemon().name("kvorum-pauses").start(new EssentialTask(pauses));
     return pauses;
   }
 }

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.kube;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.peer.PeerAddress;
+import dev.kvorum.kvnode.system.RestartingTask;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -76,8 +77,11 @@ public final class PodDiscovery implements AutoCloseable {
   }
 
   PodDiscovery begin() {
-    Thread.ofPlatform().daemon().name("kvorum-discovery").start(this::run);
-    Thread.ofPlatform().daemon().name("kvorum-discovery-name").start(this::resolveUntilPolled);
+    Thread.ofPlatform().daemon().name("kvorum-discovery").start(new RestartingTask(this::run));
+    Thread.ofPlatform()
+        .daemon()
+        .name("kvorum-discovery-name")
+        .start(new RestartingTask(this::resolveUntilPolled));
     return this;
   }
 

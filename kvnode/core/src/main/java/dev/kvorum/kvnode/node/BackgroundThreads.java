@@ -23,9 +23,9 @@ final class BackgroundThreads implements AutoCloseable {
    */
   BackgroundThreads(NodeThreads nodeThreads, OptionalLong bytesPerSecond) {
     var rate = new BackgroundRate(bytesPerSecond, System.nanoTime());
-    transferTasks = Executors.newSingleThreadExecutor(nodeThreads.factory("transfers"));
-    shortTasks = Executors.newSingleThreadExecutor(nodeThreads.factory("background"));
-    snapshotTasks = Executors.newSingleThreadExecutor(nodeThreads.factory("snapshots"));
+    transferTasks = start(nodeThreads, "transfers");
+    shortTasks = start(nodeThreads, "background");
+    snapshotTasks = start(nodeThreads, "snapshots");
     queues =
         new BackgroundQueues(
             task -> execute(shortTasks, task),
@@ -46,6 +46,13 @@ final class BackgroundThreads implements AutoCloseable {
     transferTasks.close(); // in this order: each may still add tasks to the next
     snapshotTasks.close();
     shortTasks.close();
+  }
+
+  /** Starts the thread now: the system may have none left when the first task comes. */
+  private static ExecutorService start(NodeThreads nodeThreads, String name) {
+    ExecutorService thread = Executors.newSingleThreadExecutor(nodeThreads.factory(name));
+    thread.execute(() -> {});
+    return thread;
   }
 
   /**

@@ -1,15 +1,13 @@
 package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.log.Disk;
+import dev.kvorum.kvnode.system.RepeatedTask;
 import dev.kvorum.kvnode.tls.LiveTls;
 import dev.kvorum.kvnode.tls.TlsSettings;
 import dev.kvorum.kvnode.tls.TrustedCaFile;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /** Reads a node's TLS files at its start, and then at intervals on a thread of its own. */
 final class CertificateReloader implements AutoCloseable {
@@ -17,7 +15,7 @@ final class CertificateReloader implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(CertificateReloader.class.getName());
 
   private final Optional<LiveTls> tls;
-  private final ScheduledExecutorService thread;
+  private final RepeatedTask reloads;
 
   CertificateReloader(Optional<TlsSettings> settings, Disk disk, NodeThreads threads)
       throws IOException {
@@ -28,7 +26,8 @@ final class CertificateReloader implements AutoCloseable {
       cas.delete();
       tls = Optional.empty();
     }
-    thread = Executors.newSingleThreadScheduledExecutor(threads.factory("certificates"));
+    reloads =
+        new RepeatedTask(threads.factory("certificates"), LiveTls.RELOAD_INTERVAL, this::reload);
   }
 
   /** Empty if the node has no TLS. */
@@ -37,22 +36,21 @@ final class CertificateReloader implements AutoCloseable {
   }
 
   void start() {
-    long millis = LiveTls.RELOAD_INTERVAL.toMillis();
     if (tls.isPresent()) {
-      var _ = thread.scheduleWithFixedDelay(this::reload, millis, millis, TimeUnit.MILLISECONDS);
+      reloads.start();
     }
   }
 
   /** Waits for a reload that has begun, as that may write to the disk. */
   @Override
   public void close() {
-    thread.close();
+    reloads.stopAndWait();
   }
 
   private void reload() {
     try {
       tls.orElseThrow().reload();
-    } catch (RuntimeException e) { // otherwise the reloads would end
+    } catch (RuntimeException e) { // the node goes on with the files that it has
       LOG.log(System.Logger.Level.WARNING, "the TLS files can't be reloaded", e);
     }
   }

@@ -20,6 +20,7 @@ import dev.kvorum.kvnode.log.DiskSpaceLimits;
 import dev.kvorum.kvnode.log.WalOptions;
 import dev.kvorum.kvnode.shard.machine.EngineKeys;
 import dev.kvorum.kvnode.shard.replica.ReplicaOptions.Keeping;
+import dev.kvorum.kvnode.system.ProcessLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -168,17 +169,20 @@ final class Engines implements AutoCloseable {
 
   private EngineStores.Opener opener(EngineKind kind) {
     hasRocksDb |= kind == EngineKind.ROCKSDB;
+    int tableFilesMax = ProcessLimits.OF_PROCESS.tableFilesMax();
     return switch (kind) {
       case MEMORY -> (_, _, _) -> new MemoryStore();
       case ROCKSDB ->
           (_, folder, damaged) ->
               RocksDbStore.open(
                   folder,
-                  RocksDbOptions.DEFAULT.withMemory(blockCacheBytes, writeBufferBytes),
+                  RocksDbOptions.DEFAULT
+                      .withMemory(blockCacheBytes, writeBufferBytes)
+                      .withOpenFiles(tableFilesMax),
                   damaged,
                   memory.joinedBatches());
       case LMDB -> buffered(new LmdbTables(this::dirtyPageBytes));
-      case LEVELDB -> buffered(new LevelDbTables(memory.levelDb()));
+      case LEVELDB -> buffered(new LevelDbTables(memory.levelDb(), tableFilesMax));
     };
   }
 

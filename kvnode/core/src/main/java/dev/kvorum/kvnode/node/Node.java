@@ -33,15 +33,13 @@ import dev.kvorum.kvnode.shard.replica.TimeAway;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.shard.route.NodeView;
+import dev.kvorum.kvnode.system.RepeatedTask;
 import dev.kvorum.kvnode.tls.LiveTls;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /** A node without its HTTP servers: a {@link NodeComponents} with the threads that run it. */
 public final class Node implements AutoCloseable {
@@ -61,7 +59,7 @@ public final class Node implements AutoCloseable {
   private final NodeReadiness readiness;
   private final NodeView view;
   private final ClusterControl cluster;
-  private final ScheduledExecutorService spaceMonitor;
+  private final RepeatedTask spaceMonitor;
   private DiskSpace loggedSpace = DiskSpace.OK;
 
   /** Opens the disk and starts the node; returns before the cluster is ready. */
@@ -111,14 +109,15 @@ public final class Node implements AutoCloseable {
     readiness = new NodeReadiness(core, disk, platform, bootstrap, discovery);
     view = view(self.node());
     cluster = clusterControl();
-    spaceMonitor = Executors.newSingleThreadScheduledExecutor(threads.factory("space"));
+    spaceMonitor =
+        new RepeatedTask(threads.factory("space"), Duration.ofMillis(200), this::checkSpace);
   }
 
   private void start() {
     if (config.mayJoin()) {
       lanes.startPeerFinder(bootstrap.addresses(config.peerHints()));
     }
-    var _ = spaceMonitor.scheduleWithFixedDelay(this::checkSpace, 200, 200, TimeUnit.MILLISECONDS);
+    spaceMonitor.start();
     platform.certificates().start();
     ReplicaThreads replicas = platform.scheduler();
     replicas.everyTick(
@@ -219,7 +218,7 @@ public final class Node implements AutoCloseable {
     platform.scheduler().stop();
     threads.join("replicas");
     platform.backgroundThreads().close(); // before the log: its tasks may append to it
-    spaceMonitor.shutdownNow();
+    spaceMonitor.stopAndWait();
     platform.certificates().close();
     lanes.close();
     core.deadlines().stop();
@@ -330,7 +329,7 @@ public final class Node implements AutoCloseable {
             "disk space state=%s free=%dMiB"
                 .formatted(space.name().toLowerCase(Locale.ROOT), log.space().usableBytes() >> 20));
       }
-    } catch (IOException | RuntimeException e) { // otherwise the checks would end
+    } catch (IOException | RuntimeException e) { // the next check tries again
       LOG.log(
           System.Logger.Level.WARNING,
           "the reserve of free space in " + config.data() + " can't be maintained",

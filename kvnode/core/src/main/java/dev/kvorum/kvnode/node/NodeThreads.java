@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.raft.Invariant;
+import dev.kvorum.kvnode.shard.route.CarrierThreads;
+import dev.kvorum.kvnode.system.ProcessLimits;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,6 +48,18 @@ public final class NodeThreads {
   }
 
   /**
+   * Keeps requests that wait for the disk from taking all threads of the process, as the JDK adds a
+   * carrier for each of them. Must be called after {@link #setCarrierCount}, and before the first
+   * virtual thread; a number on the command line wins.
+   */
+  public static void limitCarriers(ProcessLimits limits) {
+    if (System.getProperty(CarrierThreads.COUNT_MAX_PROPERTY) == null) {
+      int count = Math.max(Integer.getInteger(CARRIERS, CARRIERS_MIN), limits.carriersMax());
+      System.setProperty(CarrierThreads.COUNT_MAX_PROPERTY, Integer.toString(count));
+    }
+  }
+
+  /**
    * For threads of libraries and requests: only a broken invariant or an {@link Error} ends the
    * process; other exceptions fail only the request.
    */
@@ -54,6 +68,16 @@ public final class NodeThreads {
       halt(thread, failure);
     } else {
       LOG.log(System.Logger.Level.WARNING, thread.getName() + " ended by an exception", failure);
+    }
+  }
+
+  /** Ends the process, also if the failure can't be logged. */
+  public static void halt(Thread thread, Throwable failure) {
+    try {
+      LOG.log(
+          System.Logger.Level.ERROR, thread.getName() + " failed: the node stops at once", failure);
+    } finally {
+      Runtime.getRuntime().halt(EXIT_CODE);
     }
   }
 
@@ -91,11 +115,5 @@ public final class NodeThreads {
         .name("kvorum-" + name)
         .uncaughtExceptionHandler(onFailure)
         .unstarted(work);
-  }
-
-  private static void halt(Thread thread, Throwable failure) {
-    LOG.log(
-        System.Logger.Level.ERROR, thread.getName() + " failed: the node stops at once", failure);
-    Runtime.getRuntime().halt(EXIT_CODE);
   }
 }

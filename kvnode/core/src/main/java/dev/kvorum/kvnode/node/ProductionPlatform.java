@@ -22,6 +22,8 @@ import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.ReplicaThreads;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import dev.kvorum.kvnode.shard.route.ReadLimit;
+import dev.kvorum.kvnode.system.OptionalThreads;
+import dev.kvorum.kvnode.system.ProcessLimits;
 import java.io.IOException;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
@@ -139,7 +141,11 @@ final class ProductionPlatform implements NodePlatform {
 
   @Override
   public Executor urgentThreads() {
-    return task -> Thread.ofPlatform().daemon().name("kvorum-urgent").start(task);
+    return task -> {
+      if (!OptionalThreads.tryStart("kvorum-urgent", task)) {
+        task.run();
+      }
+    };
   }
 
   @Override
@@ -179,7 +185,7 @@ final class ProductionPlatform implements NodePlatform {
             new PeerAddress(config.host(), config.peerPort()),
             config.advertise(),
             FeatureLevel.NEWEST,
-            PeerLimits.DEFAULT,
+            PeerLimits.DEFAULT.withConnections(ProcessLimits.OF_PROCESS.unknownPeersMax()),
             certificates.tls(),
             heap);
     PeerLanes opened = PeerLanes.open(settings, events, requests, joinRequests);

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.peer;
 
+import dev.kvorum.kvnode.system.OptionalThreads;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.Map;
@@ -41,11 +42,11 @@ final class LearnedAddresses implements PeerAcceptor.Neighbours {
     if (node.boot() > local.bootSeen(node.node())) {
       link.requestPing(); // its earlier process may have ended without closing its connections
     }
-    if (!link.hints().candidates().contains(address) && link.tryBeginProbe()) {
-      Thread.ofPlatform()
-          .daemon()
-          .name("peer-probe-" + PeerIdentity.name(node.node()))
-          .start(() -> probeAddress(link, node.node(), address));
+    String name = "peer-probe-" + PeerIdentity.name(node.node());
+    if (!link.hints().candidates().contains(address)
+        && link.tryBeginProbe()
+        && !OptionalThreads.tryStart(name, () -> probeAddress(link, node.node(), address))) {
+      link.endProbe(); // the node reports its address again with its next connection
     }
   }
 

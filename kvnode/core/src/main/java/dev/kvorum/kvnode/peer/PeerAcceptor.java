@@ -1,10 +1,14 @@
 package dev.kvorum.kvnode.peer;
 
+import dev.kvorum.kvnode.system.ListenPort;
+import dev.kvorum.kvnode.system.OptionalThreads;
+import dev.kvorum.kvnode.system.ShortageWarning;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
-import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +20,9 @@ import java.util.concurrent.atomic.AtomicLong;
 final class PeerAcceptor {
 
   private static final System.Logger LOG = System.getLogger(PeerAcceptor.class.getName());
+
+  /** The time between two tries to accept while files or threads are short. */
+  private static final Duration PAUSE = Duration.ofMillis(100);
 
   /** The other nodes that this one knows. */
   interface Neighbours {
@@ -37,6 +44,7 @@ final class PeerAcceptor {
   private final Neighbours neighbours;
   private final UnknownConnections unknownConnections;
   private final ServerSocketChannel server;
+  private final ShortageWarning warning = new ShortageWarning();
   private final Set<SocketChannel> channels = ConcurrentHashMap.newKeySet();
 
   /** With those that a renewal has replaced, and that still send replies. */
@@ -58,16 +66,14 @@ final class PeerAcceptor {
       LocalNode local,
       RequestHandler handler,
       RequestHandler oneShotHandler,
-      Neighbours neighbours)
-      throws IOException {
+      Neighbours neighbours) {
     this.local = local;
     this.inboundHandshakes = new InboundHandshakes(local);
     this.handler = handler;
     this.oneShotHandler = oneShotHandler;
     this.neighbours = neighbours;
     this.unknownConnections = new UnknownConnections(local.limits().connections());
-    this.server = ServerSocketChannel.open();
-    server.bind(new InetSocketAddress(bind.host(), bind.port()));
+    this.server = new ListenPort("peer-port", bind.host(), bind.port()).open();
   }
 
   int port() {
@@ -80,17 +86,41 @@ final class PeerAcceptor {
 
   /** Runs until closed. */
   void acceptAll() {
-    while (server.isOpen()) {
-      try {
-        SocketChannel channel = server.accept();
-        channels.add(channel);
-        unknownConnections.enter(channel).ifPresent(inboundHandshakes::closeToMakeRoom);
-        String name = "peer-in-" + channel.socket().getPort();
-        Thread.ofPlatform().daemon().name(name).start(() -> serve(channel));
-      } catch (IOException e) {
-        LOG.log(Level.DEBUG, () -> "peer accept ended because=\"" + e + "\"");
+    try {
+      while (server.isOpen()) {
+        if (unknownConnections.awaitRoom(PAUSE) && !tryAccept()) {
+          unknownConnections.evictAll().forEach(inboundHandshakes::closeToMakeRoom);
+          Thread.sleep(PAUSE);
+        }
       }
+    } catch (InterruptedException e) {
+      throw new IllegalStateException("nobody interrupts this thread", e);
     }
+  }
+
+  /** Returns false if the process lacks a file or a thread for the next connection. */
+  private boolean tryAccept() {
+    SocketChannel channel;
+    try {
+      channel = server.accept();
+    } catch (IOException e) {
+      if (finishing) {
+        return true;
+      }
+      if (!server.isOpen()) {
+        throw new UncheckedIOException("the peer port has closed", e);
+      }
+      warning.log("the peer port can't accept connections for now: " + e.getMessage());
+      return false;
+    }
+    channels.add(channel);
+    unknownConnections.enter(channel).ifPresent(inboundHandshakes::closeToMakeRoom);
+    if (OptionalThreads.tryStart("peer-in-" + channel.socket().getPort(), () -> serve(channel))) {
+      return true;
+    }
+    Connection.closeQuietly(channel);
+    remove(channel);
+    return false;
   }
 
   /** Accepts no more connections and requests, but still writes the replies to earlier ones. */
@@ -152,9 +182,13 @@ final class PeerAcceptor {
           Level.DEBUG,
           () -> InboundHandshakes.line("peer connection ended", socket.socket(), e.toString()));
     } finally {
-      channels.remove(socket);
-      unknownConnections.leave(socket);
+      remove(socket);
     }
+  }
+
+  private void remove(SocketChannel socket) {
+    channels.remove(socket);
+    unknownConnections.leave(socket);
   }
 
   private void serve(PeerChannel channel, long begun) throws IOException {
@@ -187,8 +221,6 @@ final class PeerAcceptor {
     var connection = new Connection(channel, sendQueue, local.counters());
     var lane = new AcceptedLane(hello, connection, local, handler);
     List<AcceptedLane> former = add(lane);
-    String name = Thread.currentThread().getName() + "-replies";
-    Thread.ofPlatform().daemon().name(name).start(lane::write);
     if (finishing) {
       lane.finish();
     } else if (local.membership().isSuspended()
@@ -198,6 +230,7 @@ final class PeerAcceptor {
       lane.close(); // the state that the handshake checked has changed
     }
     try {
+      OptionalThreads.start(Thread.currentThread().getName() + "-replies", lane::write);
       former.forEach(lane::takeOverFrom);
       lane.read();
     } catch (RefusedException e) {

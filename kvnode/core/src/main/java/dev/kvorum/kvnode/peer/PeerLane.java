@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.peer;
 
+import dev.kvorum.kvnode.system.OptionalThreads;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.channels.SocketChannel;
@@ -158,10 +159,10 @@ final class PeerLane implements Runnable {
             .filter(_ -> retired.filter(old -> old.session().isOpen()).isEmpty());
     if (due.isPresent() && state instanceof LaneState.Open open) {
       nextRenewalNanos = nowNanos + local.limits().renewal().toNanos() / RENEWAL_TRIES;
-      Thread.ofPlatform()
-          .daemon()
-          .name(threadName() + "-renewal")
-          .start(() -> renew(due.get(), open.address()));
+      // Without a thread this try fails like any other, and the connection goes on.
+      var _ =
+          OptionalThreads.tryStart(
+              threadName() + "-renewal", () -> renew(due.get(), open.address()));
     }
   }
 
@@ -243,7 +244,8 @@ final class PeerLane implements Runnable {
   }
 
   /** Returns false if the current connection has ended meanwhile. */
-  private synchronized boolean replace(LaneSession current, PeerChannel channel) {
+  private synchronized boolean replace(LaneSession current, PeerChannel channel)
+      throws IOException {
     if (!session.equals(Optional.of(current))) {
       return false;
     }
@@ -253,14 +255,19 @@ final class PeerLane implements Runnable {
     return true;
   }
 
-  private LaneSession open(PeerChannel channel) {
+  private LaneSession open(PeerChannel channel) throws IOException {
     PeerLimits limits = local.limits();
     var sendQueue =
         local.newQueue(purpose == Hello.Purpose.BULK ? limits.valueBytes() : limits.queueBytes());
     var connection = new Connection(channel, sendQueue, local.counters());
     var opened = new LaneSession(connection, local.counters());
+    try {
+      OptionalThreads.start(threadName() + "-replies", opened::read);
+    } catch (IOException e) {
+      opened.close(String.valueOf(e.getMessage()));
+      throw e;
+    }
     nextRenewalNanos = System.nanoTime() + limits.renewal().toNanos();
-    Thread.ofPlatform().daemon().name(threadName() + "-replies").start(opened::read);
     return opened;
   }
 

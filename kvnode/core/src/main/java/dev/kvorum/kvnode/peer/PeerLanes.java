@@ -1,6 +1,10 @@
 package dev.kvorum.kvnode.peer;
 
 import dev.kvorum.kvnode.raft.Message;
+import dev.kvorum.kvnode.system.EssentialTask;
+import dev.kvorum.kvnode.system.OptionalThreads;
+import dev.kvorum.kvnode.system.RepeatedTask;
+import dev.kvorum.kvnode.system.RestartingTask;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -10,8 +14,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -24,9 +26,7 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
   private final PeerAcceptor acceptor;
   private final Thread accepting;
   private final Map<Long, PeerLink> links = new ConcurrentHashMap<>();
-  private final ScheduledExecutorService watch =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("peer-watch").factory());
+  private final RepeatedTask watch;
 
   private volatile Optional<PeerFinder> peerFinder = Optional.empty();
   private volatile SuspensionStore suspensionStore = SuspensionStore.NONE;
@@ -36,8 +36,7 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
       PeerSettings settings,
       PeerEvents events,
       RequestHandler handler,
-      RequestHandler oneShotHandler)
-      throws IOException {
+      RequestHandler oneShotHandler) {
     this.local = new LocalNode(settings, events, this::suspend, System::nanoTime);
     this.acceptor =
         new PeerAcceptor(
@@ -47,7 +46,15 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
             oneShotHandler,
             new LearnedAddresses(local, this, links));
     this.accepting =
-        Thread.ofPlatform().daemon().name("peer-accept").unstarted(acceptor::acceptAll);
+        Thread.ofPlatform()
+            .daemon()
+            .name("peer-accept")
+            .unstarted(new EssentialTask(acceptor::acceptAll));
+    this.watch =
+        new RepeatedTask(
+            Thread.ofPlatform().daemon().name("peer-watch").factory(),
+            settings.limits().silence().dividedBy(4),
+            this::watch);
     local.listensOn(acceptor.port());
   }
 
@@ -63,9 +70,7 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
       RequestHandler oneShotHandler)
       throws IOException {
     var lanes = new PeerLanes(settings, events, handler, oneShotHandler);
-    long interval = Math.max(1, settings.limits().silence().toMillis() / 4);
-    var _ =
-        lanes.watch.scheduleWithFixedDelay(lanes::watch, interval, interval, TimeUnit.MILLISECONDS);
+    lanes.watch.start();
     return lanes;
   }
 
@@ -134,10 +139,12 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
 
   @Override
   public void requestOnce(PeerAddress address, byte[] question, PeerResponseHandler handler) {
-    Thread.ofPlatform()
-        .daemon()
-        .name("peer-one-shot-" + address)
-        .start(new OneShotRequest(local, address, question, handler));
+    var request = new OneShotRequest(local, address, question, handler);
+    try {
+      OptionalThreads.start("peer-one-shot-" + address, request);
+    } catch (IOException e) {
+      handler.answered(new PeerResponse.NotTaken(String.valueOf(e.getMessage())));
+    }
   }
 
   /**
@@ -149,7 +156,7 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
   public void startPeerFinder(Supplier<List<PeerAddress>> places) {
     var finder = new PeerFinder(local, this, places, this::mayHelp, this::found);
     peerFinder = Optional.of(finder);
-    Thread.ofPlatform().daemon().name("peer-finder").start(finder);
+    Thread.ofPlatform().daemon().name("peer-finder").start(new RestartingTask(finder));
   }
 
   /** A message that names the address where a node of another cluster was found, if one was. */
@@ -259,7 +266,7 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
    */
   @Override
   public void close() {
-    watch.shutdownNow();
+    watch.stop();
     peerFinder.ifPresent(PeerFinder::stop);
     admissionPoller.ifPresent(PeerAdmissionPoller::stop);
     acceptor.finish();
@@ -314,7 +321,7 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
     var poller =
         new PeerAdmissionPoller(local, this, this::addressesToPoll, suspensionStore, this::resume);
     admissionPoller = Optional.of(poller);
-    Thread.ofPlatform().daemon().name("peer-admission").start(poller);
+    Thread.ofPlatform().daemon().name("peer-admission").start(new EssentialTask(poller));
   }
 
   private void closeLanes() {
@@ -354,7 +361,7 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
   private PeerLink link(long node) {
     var link = new PeerLink(node, local);
     for (PeerLane lane : link.lanes()) {
-      Thread.ofPlatform().daemon().name(lane.threadName()).start(lane);
+      Thread.ofPlatform().daemon().name(lane.threadName()).start(new RestartingTask(lane));
     }
     return link;
   }

@@ -47,4 +47,9 @@ public record PeerLimits(
           Duration.ofSeconds(4),
           Duration.ofSeconds(2),
           Duration.ofHours(24));
+
+  public PeerLimits withConnections(int other) {
+    return new PeerLimits(
+        queueBytes, valueBytes, openRequests, other, handshake, silence, flush, renewal);
+  }
 }

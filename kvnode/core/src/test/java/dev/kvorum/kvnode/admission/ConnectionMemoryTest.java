@@ -25,7 +25,8 @@ class ConnectionMemoryTest {
     for (int before = 0; before < 20; before++) {
       for (int after = 0; after < 20; after++) {
         for (int known = 0; known <= LASTING - before; known++) {
-          memory = new ConnectionMemory(new HeapBudget(1 << 30), bytesEach, LASTING);
+          memory =
+              new ConnectionMemory(new HeapBudget(1 << 30), bytesEach, LASTING, Integer.MAX_VALUE);
           connect("quiet", before);
           connect("noisy", known);
           connectWithoutRequest(LASTING - before - known);
@@ -44,7 +45,7 @@ class ConnectionMemoryTest {
   @ParameterizedTest
   @ValueSource(ints = {ConnectionMemory.PLAIN_BYTES, ConnectionMemory.TLS_BYTES})
   void watchesLeaveSparePlacesAndGiveTheirsBack(int bytesEach) {
-    memory = new ConnectionMemory(new HeapBudget(1 << 30), bytesEach, LASTING);
+    memory = new ConnectionMemory(new HeapBudget(1 << 30), bytesEach, LASTING, Integer.MAX_VALUE);
     connect("noisy", LASTING);
     int spare = memory.connectionsMax() - LASTING;
 
@@ -60,7 +61,7 @@ class ConnectionMemoryTest {
   @ParameterizedTest
   @ValueSource(ints = {ConnectionMemory.PLAIN_BYTES, ConnectionMemory.TLS_BYTES})
   void aConnectionWhoseWatchHasEndedLeavesTheReserveToTheNextWatch(int bytesEach) {
-    memory = new ConnectionMemory(new HeapBudget(1 << 30), bytesEach, LASTING);
+    memory = new ConnectionMemory(new HeapBudget(1 << 30), bytesEach, LASTING, Integer.MAX_VALUE);
     connect("noisy", LASTING);
     var watches =
         IntStream.range(0, 100).boxed().flatMap(user -> watch("user" + user).stream()).toList();

@@ -11,6 +11,8 @@ import dev.kvorum.kvnode.http.connection.TlsClientSocket;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.NodeControl;
+import dev.kvorum.kvnode.system.ListenPort;
+import dev.kvorum.kvnode.system.ProcessLimits;
 import io.helidon.common.socket.HelidonSocket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,8 +51,8 @@ public final class HttpServers implements AutoCloseable {
 
   /**
    * Opens all ports, the plain admin port last. Otherwise that may report the node ready while
-   * clients are still refused. Throws {@link IllegalStateException}, which names the port and what
-   * to do, if one is taken.
+   * clients are still refused. Throws {@link ListenPort.UnavailableException} if the machine
+   * doesn't give one.
    */
   public static HttpServers start(
       HttpOptions options,
@@ -76,8 +78,12 @@ public final class HttpServers implements AutoCloseable {
         Listener.Resources.of(options, RequestMemory::new, forClients.usage())
             .with(new AdminKeyRequests(forClients));
     CrossSiteFilter ofClients = CrossSiteFilter.ofClients(options.sites(), services.audit());
+    int portsOfEachKind = options.security().tls().isPresent() ? 2 : 1;
+    int clientSockets = ProcessLimits.OF_PROCESS.clientConnectionsMax(portsOfEachKind);
+    int adminSockets = ProcessLimits.OF_PROCESS.adminConnectionsMax(portsOfEachKind);
     var client =
-        new ListenAddress("client", options.host(), options.clientPort(), Optional.empty());
+        new ListenAddress(
+            "client", options.host(), options.clientPort(), clientSockets, Optional.empty());
     clients.add(Listener.start(client, ofClients, services.plainClient(), forClients, metrics));
     if (options.security().tls().isPresent()) {
       HttpSecurity.TlsPorts ports = options.security().tls().get();
@@ -86,6 +92,7 @@ public final class HttpServers implements AutoCloseable {
               "client-tls",
               options.host(),
               ports.clientPort(),
+              clientSockets,
               tls(ports.certificates()::acceptClient));
       clients.add(Listener.start(tlsClient, ofClients, services.tlsClient(), forClients, metrics));
       var tlsAdmin =
@@ -93,12 +100,15 @@ public final class HttpServers implements AutoCloseable {
               "admin-tls",
               options.host(),
               ports.adminPort(),
+              adminSockets,
               tls(ports.certificates()::acceptAdmin));
       CrossSiteFilter ofTlsAdmin = CrossSiteFilter.ofTlsAdmin(options.sites(), services.audit());
       admins.add(Listener.start(tlsAdmin, ofTlsAdmin, services.tlsAdmin(), forAdmins, metrics));
       metrics.watch(ports.certificates());
     }
-    var admin = new ListenAddress("admin", options.host(), options.adminPort(), Optional.empty());
+    var admin =
+        new ListenAddress(
+            "admin", options.host(), options.adminPort(), adminSockets, Optional.empty());
     CrossSiteFilter ofAdmin = CrossSiteFilter.ofPlainAdmin(options.sites(), services.audit());
     admins.addFirst(Listener.start(admin, ofAdmin, services.plainAdmin(), forAdmins, metrics));
   }

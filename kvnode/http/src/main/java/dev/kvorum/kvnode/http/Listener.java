@@ -14,19 +14,18 @@ import dev.kvorum.kvnode.http.connection.Connections;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.http.usage.NodeUsage;
 import dev.kvorum.kvnode.shard.replica.TimeAway;
+import dev.kvorum.kvnode.system.ListenPort;
+import dev.kvorum.kvnode.system.RepeatedTask;
 import io.helidon.common.socket.HelidonSocket;
 import io.helidon.common.socket.SocketOptions;
 import io.helidon.webserver.ErrorHandling;
 import io.helidon.webserver.WebServer;
 import io.helidon.webserver.http.HttpRouting;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.channels.ServerSocketChannel;
+import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -46,25 +45,45 @@ final class Listener {
   private static final Duration CUT_OFF_GRACE = Duration.ofSeconds(1);
 
   private final Connections connections;
-  private final ScheduledExecutorService watch;
+  private final List<RepeatedTask> checks;
   private final Thread stop;
 
   /** Stored here, since Helidon no longer knows it once stopped. */
   private final int port;
 
-  private Listener(Connections connections, WebServer server, ScheduledExecutorService watch) {
+  private final String name;
+  private final AcceptLoop acceptLoop;
+  private volatile boolean closing;
+
+  private Listener(String name, Connections connections, WebServer server, Metrics metrics) {
+    this.name = name;
     this.connections = connections;
-    this.watch = watch;
+    acceptLoop = new AcceptLoop(server);
+    checks =
+        List.of(
+            new RepeatedTask(
+                Thread.ofVirtual().name("http-stalls-" + name).factory(),
+                connections.stallCheckInterval(),
+                () -> metrics.stalledRequests(connections.closeStalled())),
+            new RepeatedTask(
+                Thread.ofVirtual().name("http-watch-" + name).factory(),
+                Connections.SPARE_CHECK_INTERVAL,
+                this::watch));
     this.port = server.port();
     stop = Thread.ofVirtual().name("http-stop").unstarted(server::stop);
   }
 
   /**
    * @param name for threads, logs and metrics
+   * @param socketsMax the port's part of the files that the process may open
    * @param tls makes the socket of a connection; empty for a port without TLS
    */
   record ListenAddress(
-      String name, String host, int port, Optional<Function<HelidonSocket, ClientSocket>> tls) {}
+      String name,
+      String host,
+      int port,
+      int socketsMax,
+      Optional<Function<HelidonSocket, ClientSocket>> tls) {}
 
   /**
    * The limits of a port, and the memory that it shares with others.
@@ -106,7 +125,7 @@ final class Listener {
       Service service,
       Resources resources,
       Metrics metrics) {
-    refuseTaken(listenAddress);
+    refuseUnavailable(listenAddress);
     HttpLimits limits = resources.limits();
     var memory =
         new ConnectionMemory(
@@ -114,7 +133,8 @@ final class Listener {
             listenAddress.tls().isPresent()
                 ? ConnectionMemory.TLS_BYTES
                 : ConnectionMemory.PLAIN_BYTES,
-            limits.requests().connectionsMax());
+            limits.requests().connectionsMax(),
+            listenAddress.socketsMax());
     var connections =
         new Connections(
             limits.timeouts(),
@@ -152,29 +172,19 @@ final class Listener {
               + " requests could not be opened: see the log above");
     }
     metrics.watch(connections, listenAddress.name());
-    return new Listener(connections, server, watch(listenAddress, connections, metrics));
+    var listener = new Listener(listenAddress.name(), connections, server, metrics);
+    listener.checks.forEach(RepeatedTask::start);
+    return listener;
   }
 
-  private static ScheduledExecutorService watch(
-      ListenAddress listenAddress, Connections connections, Metrics metrics) {
-    var watch =
-        Executors.newSingleThreadScheduledExecutor(
-            Thread.ofVirtual().name("http-watch-" + listenAddress.name()).factory());
-    long interval = connections.stallCheckInterval().toNanos();
-    var _ =
-        watch.scheduleWithFixedDelay(
-            () -> metrics.stalledRequests(connections.closeStalled()),
-            interval,
-            interval,
-            TimeUnit.NANOSECONDS);
-    long often = Connections.SPARE_CHECK_INTERVAL.toNanos();
-    var _ =
-        watch.scheduleWithFixedDelay(
-            connections::freeSparePlaces, often, often, TimeUnit.NANOSECONDS);
-    var _ =
-        watch.scheduleWithFixedDelay(
-            connections::closeOutdated, often, often, TimeUnit.NANOSECONDS);
-    return watch;
+  private void watch() {
+    // The order matters: a stop sets "closing" before it ends the loop.
+    if (acceptLoop.hasEnded() && !closing) {
+      throw new IllegalStateException(
+          "%s-port %d has closed after an error, which the log has above".formatted(name, port));
+    }
+    connections.freeSparePlaces();
+    connections.closeOutdated();
   }
 
   int port() {
@@ -188,6 +198,7 @@ final class Listener {
 
   /** Stops accepting connections; {@link #awaitClosed} has to follow. */
   void beginClose() {
+    closing = true;
     connections.close();
     if (stop.getState() == Thread.State.NEW) {
       stop.start();
@@ -209,28 +220,18 @@ final class Listener {
       connections.cutOff();
       return connections.inFlight();
     } finally {
-      watch.shutdownNow();
+      checks.forEach(RepeatedTask::stop);
     }
   }
 
   /**
-   * Checks first, as Helidon only logs a taken port with a stack trace and continues without it;
-   * this message tells the operator what to do.
+   * Checks first, as Helidon only logs a taken port with a stack trace and continues without it.
    */
-  private static void refuseTaken(ListenAddress listenAddress) {
-    try (ServerSocketChannel probe = ServerSocketChannel.open()) {
-      probe.bind(new InetSocketAddress(listenAddress.host(), listenAddress.port()));
+  private static void refuseUnavailable(ListenAddress address) {
+    try {
+      new ListenPort(address.name() + "-port", address.host(), address.port()).open().close();
     } catch (IOException e) {
-      throw new IllegalStateException(
-          ("Port %d on %s, for %s requests, cannot be opened: %s. Stop what uses it"
-                  + " (ss -ltnp 'sport = :%d' names it) or choose another port.")
-              .formatted(
-                  listenAddress.port(),
-                  listenAddress.host(),
-                  listenAddress.name(),
-                  e.getMessage(),
-                  listenAddress.port()),
-          e);
+      throw new UncheckedIOException(e);
     }
   }
 }

@@ -66,7 +66,8 @@ class ContentLengthTest {
     try (var servers = new TestServers()) {
       Listener listener =
           Listener.start(
-              new Listener.ListenAddress("test", "127.0.0.1", 0, Optional.empty()),
+              new Listener.ListenAddress(
+                  "test", "127.0.0.1", 0, Integer.MAX_VALUE, Optional.empty()),
               CrossSiteFilter.ofClients(AllowedSites.DEFAULT, new AuditLog()),
               _ -> stream,
               Listener.Resources.of(

@@ -271,7 +271,7 @@ class DrainTest {
                   HttpLimits.DEFAULT,
                   HttpSecurity.OPEN,
                   HeapBudget.ofThisJvm()));
-      assertTrue(told.startsWith("Port " + taken + " on 127.0.0.1"), told);
+      assertTrue(told.startsWith("client-port " + taken + " can't be opened"), told);
     }
   }
 
@@ -292,7 +292,7 @@ class DrainTest {
                   HttpLimits.DEFAULT,
                   HttpSecurity.OPEN,
                   HeapBudget.ofThisJvm()));
-      assertTrue(told.startsWith("Port " + first + " on 127.0.0.1"), told);
+      assertTrue(told.startsWith("client-port " + first + " can't be opened"), told);
     }
   }
 

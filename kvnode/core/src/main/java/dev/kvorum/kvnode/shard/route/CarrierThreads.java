@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.system.OptionalThreads;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Arrays;
@@ -16,6 +17,9 @@ import jdk.management.VirtualThreadSchedulerMXBean;
  */
 public final class CarrierThreads {
 
+  /** The system property that limits the carriers of the JDK's scheduler. */
+  public static final String COUNT_MAX_PROPERTY = "jdk.virtualThreadScheduler.maxPoolSize";
+
   static final CarrierThreads OF_PROCESS = new CarrierThreads();
 
   private static final String THREAD_NAME = "kvorum-carriers";
@@ -29,7 +33,7 @@ public final class CarrierThreads {
   private static final int IDLE_CHECKS_MAX = 50;
 
   /** The JDK's scheduler has no more carriers than this. */
-  private static final int COUNT_MAX = 256;
+  private static final int COUNT_MAX = Integer.getInteger(COUNT_MAX_PROPERTY, 256);
 
   /** As many as a new queue of the scheduler has room for. */
   private static final int EMPTY_TASKS = 512;
@@ -52,8 +56,11 @@ public final class CarrierThreads {
 
   /** Each read calls this when it begins. */
   void readBegan(EngineReads reads) {
-    if (!adjusting.get() && reads.active() > 0 && adjusting.compareAndSet(false, true)) {
-      Thread.ofPlatform().daemon().name(THREAD_NAME).start(() -> run(reads));
+    if (!adjusting.get()
+        && reads.active() > 0
+        && adjusting.compareAndSet(false, true)
+        && !OptionalThreads.tryStart(THREAD_NAME, () -> run(reads))) {
+      adjusting.set(false); // a later read tries again
     }
   }
 
@@ -104,7 +111,7 @@ public final class CarrierThreads {
     int count = Math.min(2 * held + defaultCount + blocked, Math.max(defaultCount, COUNT_MAX));
     scheduler.setParallelism(count);
     if (scheduler.getMountedVirtualThreadCount() < count && emptyTasks.get() < EMPTY_TASKS_MAX) {
-      Thread.ofPlatform().daemon().name(THREAD_NAME).start(this::submitEmptyTasks);
+      var _ = OptionalThreads.tryStart(THREAD_NAME, this::submitEmptyTasks); // or at the next check
     }
   }
 

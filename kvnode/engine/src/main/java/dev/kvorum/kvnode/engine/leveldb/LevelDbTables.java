@@ -54,14 +54,17 @@ public final class LevelDbTables implements TableLibrary {
   public record Memory(
       MemoryShare blocks, MemoryShare memtables, MemoryShare openFiles, long openFilesBytesMax) {}
 
-  public LevelDbTables(Memory memory) {
-    this(memory, UnaryOperator.identity());
+  /**
+   * @param filesMax table files that all databases together keep open
+   */
+  public LevelDbTables(Memory memory, int filesMax) {
+    this(memory, filesMax, UnaryOperator.identity());
   }
 
   /**
    * @param disk wraps each file that is written
    */
-  LevelDbTables(Memory memory, UnaryOperator<WritableFile> disk) {
+  LevelDbTables(Memory memory, int filesMax, UnaryOperator<WritableFile> disk) {
     this.disk = disk;
     int blockBytes = Math.clamp(memory.blocks().limitBytes(), 0, Integer.MAX_VALUE);
     memory.blocks().add(blockBytes);
@@ -69,7 +72,7 @@ public final class LevelDbTables implements TableLibrary {
     memtables = new MemtableBudget(memory.memtables());
     hasFilters = memory.openFilesBytesMax() >= FILTERS_FROM_BYTES;
     // The library reads a file's footer and index, then its list of filters and the filter.
-    openFiles = new OpenTableFiles(memory.openFiles(), hasFilters ? 4 : 2);
+    openFiles = new OpenTableFiles(memory.openFiles(), filesMax, hasFilters ? 4 : 2);
   }
 
   @Override

@@ -15,12 +15,11 @@ import org.iq80.leveldb.env.RandomInputFile;
  */
 final class OpenTableFiles {
 
-  private static final int FILES_MAX = 1024;
-
   /** The file's channel and the library's objects for it. */
   private static final int FILE_OVERHEAD_BYTES = 1024;
 
   private final MemoryShare memory;
+  private final int filesMax;
   private final int keptReads;
   private final SequencedSet<OpenFile> oldestFirst = new LinkedHashSet<>();
   private long bytes;
@@ -28,8 +27,9 @@ final class OpenTableFiles {
   /**
    * @param keptReads the library keeps what it gets by so many first reads of a file
    */
-  OpenTableFiles(MemoryShare memory, int keptReads) {
+  OpenTableFiles(MemoryShare memory, int filesMax, int keptReads) {
     this.memory = memory;
+    this.filesMax = filesMax;
     this.keptReads = keptReads;
   }
 
@@ -56,7 +56,7 @@ final class OpenTableFiles {
     List<OpenFile> excess = new ArrayList<>();
     long excessBytes = bytes - memory.limitBytes();
     for (OpenFile file : oldestFirst) {
-      if (excessBytes <= 0 && oldestFirst.size() - excess.size() < FILES_MAX) {
+      if (excessBytes <= 0 && oldestFirst.size() - excess.size() < filesMax) {
         break;
       }
       excess.add(file);

@@ -43,4 +43,9 @@ public record RocksDbOptions(
     return new RocksDbOptions(
         blockCache, writeBuffers, memtableBytes, backgroundJobs, openFilesMax);
   }
+
+  public RocksDbOptions withOpenFiles(int filesMax) {
+    return new RocksDbOptions(
+        blockCacheBytes, writeBufferBytes, memtableBytes, backgroundJobs, filesMax);
+  }
 }

@@ -162,6 +162,7 @@ class LevelDbTablesTest {
     var tables =
         new LevelDbTables(
             LevelDbUnderTest.memory(new MemoryShare(() -> SHARE_BYTES, heapBytes::addAndGet)),
+            LevelDbUnderTest.FILES_MAX,
             file -> new LimitedFile(file, freeBytes));
     return BufferedStore.open(
         directory, tables, MemoryShare.of(1 << 20), Thread.ofPlatform().factory());

@@ -7,6 +7,8 @@ import org.iq80.leveldb.DB;
 /** Gives the tests of other packages access to this one. */
 public final class LevelDbUnderTest {
 
+  static final int FILES_MAX = 1024;
+
   private LevelDbUnderTest() {}
 
   /** Small enough that tests with some megabytes cause flushes and compactions. */
@@ -15,7 +17,7 @@ public final class LevelDbUnderTest {
   }
 
   public static LevelDbTables within(long bytes) {
-    return new LevelDbTables(memory(MemoryShare.of(bytes)));
+    return new LevelDbTables(memory(MemoryShare.of(bytes)), FILES_MAX);
   }
 
   static LevelDbTables.Memory memory(MemoryShare each) {

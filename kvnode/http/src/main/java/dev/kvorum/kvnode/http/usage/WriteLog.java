@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.http.usage;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.system.RestartingTask;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -34,7 +35,10 @@ public final class WriteLog implements AutoCloseable {
   private final LongConsumer onDropped;
   private final Queue<byte[]> queue = new ArrayDeque<>();
   private final Thread writer =
-      Thread.ofPlatform().name("kvorum-write-log").daemon().unstarted(this::run);
+      Thread.ofPlatform()
+          .name("kvorum-write-log")
+          .daemon()
+          .unstarted(new RestartingTask(this::run));
   private int queuedBytes;
   private boolean isStarted;
   private boolean isClosed;

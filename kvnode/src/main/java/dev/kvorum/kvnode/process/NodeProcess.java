@@ -7,6 +7,8 @@ import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.log.DataDirectoryException;
 import dev.kvorum.kvnode.log.WalDamagedException;
 import dev.kvorum.kvnode.node.NodeThreads;
+import dev.kvorum.kvnode.system.ListenPort;
+import dev.kvorum.kvnode.system.ProcessLimits;
 import dev.kvorum.kvnode.text.PrintableText;
 import dev.kvorum.kvnode.warmup.ScratchCluster;
 import java.io.IOException;
@@ -33,22 +35,36 @@ public final class NodeProcess {
   /** Runs until the process is told to stop; returns its exit code. */
   public static int run(Map<String, String> flags) {
     try {
-      NodeConfig config = ConfigReader.read(flags, System.getenv());
-      Logging.begin();
-      Thread.setDefaultUncaughtExceptionHandler(
-          ScratchCluster.catchingOwnFailures(NodeThreads::haltIfFatal));
-      serve(config);
-      return 0;
+      return run(ConfigReader.read(flags, System.getenv()));
     } catch (ConfigException e) {
       complain(e.getMessage());
       return WRONG_USAGE;
+    }
+  }
+
+  private static int run(NodeConfig config) {
+    Logging.begin();
+    Thread.setDefaultUncaughtExceptionHandler(
+        ScratchCluster.catchingOwnFailures(NodeThreads::haltIfFatal));
+    // Helidon's threads would keep the process alive after an exception on this one.
+    Thread.currentThread().setUncaughtExceptionHandler(NodeThreads::halt);
+    ProcessLimits.OF_PROCESS.warnings().forEach(low -> LOG.log(System.Logger.Level.WARNING, low));
+    NodeThreads.limitCarriers(ProcessLimits.OF_PROCESS);
+    try {
+      JdkThreads.startAndWatch();
+      serve(config);
+      return 0;
+    } catch (ListenPort.UnavailableException e) {
+      complain(config.sources().of(e.setting()) + ": " + e.getMessage());
+      return REFUSED;
     } catch (DataDirectoryException
         | WalDamagedException
         | EngineException
         | IllegalStateException
         | IOException
-        | UncheckedIOException e) {
-      complain(e.getMessage());
+        | UncheckedIOException
+        | OutOfMemoryError e) { // for lack of a thread; for a full heap the JVM exits by itself
+      complain(StartFailures.describe(e, config.data()));
       LOG.log(System.Logger.Level.DEBUG, "the node can't start", e);
       return REFUSED;
     }

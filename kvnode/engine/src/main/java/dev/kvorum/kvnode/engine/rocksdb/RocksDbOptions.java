@@ -51,4 +51,9 @@ public record RocksDbOptions(
         backgroundJobs,
         openFilesMax);
   }
+
+  public RocksDbOptions withOpenFiles(int filesMax) {
+    return new RocksDbOptions(
+        blockCacheBytes, writeBufferBytes, memtableBytes, backgroundJobs, filesMax);
+  }
 }

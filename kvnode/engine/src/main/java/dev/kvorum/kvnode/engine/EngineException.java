@@ -35,6 +35,13 @@ public final class EngineException extends RuntimeException {
       Pattern.compile(
           "Input/output error|No such file or directory|NoSuchFileException|Structure needs cleaning|Bad message");
 
+  /**
+   * A lack of file descriptors or of threads says nothing about the data, whatever a library or a
+   * caller has made of it.
+   */
+  private static final Pattern SHORTAGE =
+      Pattern.compile("Too many open files|unable to create native thread");
+
   private final Reason reason;
 
   public EngineException(Reason reason, String message) {
@@ -57,6 +64,11 @@ public final class EngineException extends RuntimeException {
 
   /** Whether the disk has changed or lost the engine's files, or can't read them any more. */
   public boolean isDamage() {
+    for (Throwable cause = this; cause != null; cause = cause.getCause()) {
+      if (SHORTAGE.matcher(String.valueOf(cause.getMessage())).find()) {
+        return false;
+      }
+    }
     return reason == Reason.DAMAGED
         || (reason == Reason.FAILED && LOST_DATA.matcher(String.valueOf(getMessage())).find());
   }

@@ -250,10 +250,14 @@ public final class ConfigReader {
     return HostText.isWildcard(address.host()) ? "" : address.host();
   }
 
-  /** A host without a port gets the default peer port. */
+  /**
+   * A host without a port gets the default peer port. Members of earlier releases have run with a
+   * URL in {@code join}, so that stays valid.
+   */
   private List<PeerAddress> addresses(String name) {
     int defaultPort = Integer.parseInt(Settings.ALL.get("peer-port"));
     return list(name).stream()
+        .map(text -> name.equals("join") ? text.replaceFirst("^https?://([^/]+)/?$", "$1") : text)
         .map(text -> HostText.address(text, defaultPort).orElseThrow(() -> wrong(name, ADDRESSES)))
         .toList();
   }

@@ -109,6 +109,9 @@ class ConfigReaderTest {
     var two = Map.of("form", "a,b", "form-engine", "lmdb");
     assertEquals(1, ConfigReader.read(two, Map.of()).form().orElseThrow().replicationFactor());
     assertEquals(Optional.empty(), ConfigReader.read(Map.of(), Map.of()).form());
+    assertEquals(
+        ConfigReader.read(Map.of("join", "a:7081"), Map.of()).join(),
+        ConfigReader.read(Map.of("join", "http://a:7081/"), Map.of()).join());
     assertSays(Map.of("form", "a,b", "join", "c"), Map.of(), "leave 'form' or 'join' out");
     for (String wrong : List.of("", "a:7080 b:7080", "http://a:7080", "a;b:1")) {
       assertSays(Map.of("form", wrong), Map.of(), "is not a list of addresses");

@@ -206,7 +206,7 @@ class LostShardProcessTest {
     }
     cluster.start(2);
     awaitLoss("one", "copies");
-    assertHas("salvage its disk", kv(3, "keyspaces recover one --lost --yes"));
+    assertHas("salvage that disk", kv(3, "keyspaces recover one --lost --yes"));
     assertHas("log of its node is damaged", kv(3, "keyspaces recover one --from-survivors --yes"));
     cluster.stop(2);
     cluster.await(Duration.ZERO, () -> unless("Bring node2 back", warnings()));

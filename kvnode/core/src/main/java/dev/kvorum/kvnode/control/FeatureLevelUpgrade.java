@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -71,12 +72,15 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
   /**
    * @param here prepares this node
    * @param isFounder whether this version has founded the cluster here, and no other has run here
+   * @param olderVersion gets the level of an older node; after that, {@code isFounder} is false at
+   *     later starts too
    * @param meta commits a command in meta
    * @param threads runs each task on a virtual thread of its own
    */
   public record Tools(
       Preparation here,
       BooleanSupplier isFounder,
+      IntConsumer olderVersion,
       ClusterControl.MetaWriter meta,
       DeadlineWatch watch,
       Executor threads) {}
@@ -105,8 +109,9 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
     nextCheckNanos = now + CHECK_NANOS;
     Optional<ClusterState> state = node.map().state().filter(known -> known.level() < newest);
     int level = state.map(this::commonLevel).orElse(newest);
-    if (level < newest) {
+    if (level < newest && !hasMetOlderVersion) {
       hasMetOlderVersion = true;
+      tools.olderVersion().accept(level);
     }
     if (state.isEmpty()
         || level <= state.get().level()

@@ -96,6 +96,11 @@ public final class DiskMembership {
     return home.identity().foundedBy() == build;
   }
 
+  /** Records that another node runs the build of this feature level. Durable when it returns. */
+  public void recordBuildOfPeer(int level) throws IOException {
+    home.recordBuild(level);
+  }
+
   /** The feature level that the cluster may use, as far as the disk knows. */
   public int level() {
     return home.identity().level();

@@ -113,7 +113,10 @@ public final class NodeIdentityStore {
     change(identity.member(clusterId).withFoundedBy(build));
   }
 
-  /** Forgets which build has founded the cluster, unless it is the one of this feature level. */
+  /**
+   * Records that the build of this feature level runs in the cluster. If another build has founded
+   * it, that is forgotten.
+   */
   public void recordBuild(int build) throws IOException {
     if (identity.foundedBy() != 0 && identity.foundedBy() != build) {
       change(identity.withFoundedBy(0));

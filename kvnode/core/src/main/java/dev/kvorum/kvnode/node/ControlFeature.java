@@ -51,6 +51,7 @@ final class ControlFeature implements NodeFeature {
         new FeatureLevelUpgrade.Tools(
             disk::prepareLevel,
             disk::isFoundedByThisBuild,
+            disk::recordBuildOfPeer,
             node.router()::change,
             node.deadlines(),
             node.threads());

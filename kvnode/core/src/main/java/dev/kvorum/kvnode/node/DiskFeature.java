@@ -64,6 +64,12 @@ final class DiskFeature implements NodeFeature {
     return membership.isFoundedByThisBuild();
   }
 
+  void recordBuildOfPeer(int level) {
+    if (membership.isFoundedByThisBuild()) {
+      write("the version of another node", () -> membership.recordBuildOfPeer(level));
+    }
+  }
+
   void enforceLevel(int level) {
     node.peers().requireLevel(level);
     node.map().setEnforcedLevel(level);

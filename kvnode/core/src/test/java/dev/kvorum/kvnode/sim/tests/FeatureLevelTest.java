@@ -78,6 +78,11 @@ class FeatureLevelTest {
       cluster.boot(old);
       cluster.pass(5_000);
       assertEquals(FeatureLevel.FIRST, cluster.map().level());
+
+      cluster.nodes().forEach(node -> install(cluster, node, FeatureLevel.NEWEST));
+      cluster.pass(5_000);
+      assertTrue(cluster.leaderOf(ShardDescriptor.META) != old, "a founder of this version leads");
+      assertEquals(FeatureLevel.FIRST, cluster.map().level(), "the founders remember the old node");
     }
   }
 

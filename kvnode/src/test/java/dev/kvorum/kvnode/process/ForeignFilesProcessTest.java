@@ -71,10 +71,16 @@ class ForeignFilesProcessTest {
     Path data = cluster.data(0);
     Files.createFile(data.resolve(DataDirectory.REMOVED));
     List<String> before = foreign.othersBelow(data);
-    cluster.rejoin(0);
-    ProcessCluster.await(
-        "a new node waits to join",
-        () -> !cluster.isRunning(0) || !cluster.status(0).isMissingNode());
+    Files.setPosixFilePermissions(
+        folder, PosixFilePermissions.fromString("r-x------")); // as /var/lib
+    try {
+      cluster.rejoin(0);
+      ProcessCluster.await(
+          "a new node waits to join",
+          () -> !cluster.isRunning(0) || !cluster.status(0).isMissingNode());
+    } finally {
+      Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+    }
     assertTrue(cluster.isRunning(0), "see the log in " + folder);
     cluster.kill(0);
 

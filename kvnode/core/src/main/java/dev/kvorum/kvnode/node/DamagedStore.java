@@ -29,7 +29,7 @@ record DamagedStore(Path folder) {
           throw new FileAlreadyExistsException(place.toString());
         }
       }
-      if (!EngineFileNames.STORE.fill(folder) || Files.exists(beside())) {
+      if (!EngineFileNames.STORE.areAloneIn(folder) || Files.exists(beside())) {
         Files.createFile(note());
         forceParent();
       }

@@ -84,7 +84,7 @@ public record ProcessLimits(int openFiles, int threads) {
     if (openFiles < LOW_FILES) {
       warnings.add(
           ("this process may open only %d files, so the node takes at most %d connections of"
-                  + " clients, and reads from large keyspaces more slowly: %s")
+                  + " clients on all ports together, and reads from large keyspaces more slowly: %s")
               .formatted(openFiles, clientConnectionsMax(1), MORE_FILES));
     }
     if (threads < LOW_THREADS) {

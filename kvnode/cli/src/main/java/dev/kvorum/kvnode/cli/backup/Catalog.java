@@ -198,7 +198,12 @@ record Catalog(String url, Index index, Instant now) {
   /** Looks only at the newest and the oldest backups: retention leaves those with another key. */
   boolean hasEncrypted(String cluster) {
     return Stream.of(index.backups(cluster), index.backups(cluster).reversed())
-        .anyMatch(names -> points(names).limit(3).anyMatch(RestorePoint::isEncrypted));
+        .anyMatch(
+            names ->
+                points(names)
+                    .filter(each -> !each.isManifestArchived())
+                    .limit(3)
+                    .anyMatch(RestorePoint::isEncrypted));
   }
 
   /** The newest of the points that are known to be damaged. */

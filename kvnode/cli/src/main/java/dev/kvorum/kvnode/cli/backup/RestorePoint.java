@@ -46,7 +46,10 @@ record RestorePoint(
     return isVerified() || isManifestArchived() && !isDamaged();
   }
 
-  /** Or its mark. {@link Catalog#isArchived} also looks at its parts. */
+  /**
+   * Whether its manifest or its mark is archived. {@link Catalog#isArchived} also looks at its
+   * parts.
+   */
   boolean isManifestArchived() {
     return problem.filter(ArchivedException.class::isInstance).isPresent();
   }

@@ -120,7 +120,7 @@ final class GenerationDirectory {
   /** A deleted directory that has stayed for the files of others is void without a mark. */
   boolean isValid() {
     return !Files.exists(mark())
-        && (EngineFileNames.REPLICA.existIn(path) || EngineFileNames.REPLICA.fill(path));
+        && (EngineFileNames.REPLICA.existIn(path) || EngineFileNames.REPLICA.areAloneIn(path));
   }
 
   /** Whether {@link #delete} takes several steps. */
@@ -152,7 +152,7 @@ final class GenerationDirectory {
   /** Like {@link #delete}, but the space of a large one becomes free afterwards. */
   void deleteWithoutWaiting() {
     try {
-      if (isLarge() && EngineFileNames.REPLICA.fill(path)) {
+      if (isLarge() && EngineFileNames.REPLICA.areAloneIn(path)) {
         Trash.take(path);
       }
     } catch (IOException e) {

@@ -84,19 +84,19 @@ public final class OwnFiles {
    * Whether a folder is Kvorum's as a whole, so that it can be renamed. A folder that can't be
    * listed counts as such, because a repair has to get a damaged folder out of its way.
    */
-  public boolean fill(Path folder) {
+  public boolean areAloneIn(Path folder) {
     return !Directories.isLinkOrMountPoint(folder)
         && namesIn(folder)
             .allMatch(
                 name ->
                     contentOf(name)
-                        .map(content -> content.fill(folder.resolve(name)))
+                        .map(content -> content.areAloneIn(folder.resolve(name)))
                         .orElseGet(() -> includes(name)));
   }
 
   /** Deletes Kvorum's files, and the folder too if it has nothing else. It may be missing. */
   public void delete(Path folder) throws IOException {
-    if (fill(folder)) {
+    if (areAloneIn(folder)) {
       LargeFiles.deleteDirectory(folder);
     } else if (Files.isDirectory(folder)) {
       for (Path entry : list(folder)) {
@@ -126,7 +126,7 @@ public final class OwnFiles {
 
   private void move(Path folder, Path wanted, String asideName, List<Path> elsewhere)
       throws IOException {
-    if (fill(folder) && !Files.exists(wanted, LinkOption.NOFOLLOW_LINKS)) {
+    if (areAloneIn(folder) && !Files.exists(wanted, LinkOption.NOFOLLOW_LINKS)) {
       rename(folder, wanted);
       return;
     }
@@ -165,7 +165,14 @@ public final class OwnFiles {
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
   }
 
+  /**
+   * It looks first, as Linux refuses a user without rights on the parent even if the folder is
+   * full.
+   */
   private static void deleteIfEmpty(Path folder) throws IOException {
+    if (namesIn(folder).findAny().isPresent()) {
+      return;
+    }
     try {
       Files.delete(folder);
     } catch (DirectoryNotEmptyException _) {

@@ -115,6 +115,7 @@ class ClocksProcessTest {
             IntStream.range(0, cluster.nodes.size())
                 .mapToObj(node -> cluster.nodes.admin(node, "GET", "/admin/overview"))
                 .allMatch(overview -> overview.path("nowMillis").asLong() >= corrected));
+    Thread.sleep(Duration.ofSeconds(3)); // a step forward stops writes for two seconds
     put("session", "1h"); // its shards have stored the right date when this returns
 
     restartAtDay(0);

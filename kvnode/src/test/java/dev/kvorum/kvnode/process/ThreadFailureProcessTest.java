@@ -52,7 +52,7 @@ class ThreadFailureProcessTest {
   private static final Pattern OF_LIBRARIES =
       Pattern.compile(
           "Reference Handler|Finalizer|Signal Dispatcher|Notification Thread|.*Cleaner.*"
-              + "|ForkJoinPool.*-worker-\\d+|VirtualThread-unblocker|helidon-.*-timer");
+              + "|ForkJoinPool.*-worker-\\d+|VirtualThread-unblocker|helidon-.*-timer|process reaper");
 
   private static final String LARGE = "x".repeat(1 << 20);
 

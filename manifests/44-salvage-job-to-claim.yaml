@@ -24,8 +24,6 @@ spec:
       # If the cluster has a pod.securityContext, put its ids here and in the init container.
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:

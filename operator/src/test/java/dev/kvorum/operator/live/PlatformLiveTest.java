@@ -73,6 +73,9 @@ class PlatformLiveTest {
           var spec = Serialization.jsonMapper().valueToTree(object).findParent("containers");
           if (spec != null) {
             pods.add(Serialization.jsonMapper().treeToValue(spec, PodSpec.class));
+            // As with storage.chown, its manifest says to remove this container where volumes don't
+            // need it.
+            pods.getLast().getInitContainers().removeIf(each -> each.getName().equals("chown"));
             assertNull(pods.getLast().getSecurityContext().getRunAsUser(), file + " has a user");
           }
         }

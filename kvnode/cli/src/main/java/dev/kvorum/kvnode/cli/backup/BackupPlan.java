@@ -94,7 +94,7 @@ final class BackupPlan implements Callable<Integer> {
       if (!plan.gaps().isEmpty() && !isIncomplete) {
         missingOptions.add("--incomplete");
       }
-      if (planner.newerBackup(plan).isPresent() && !ignoresNewerBackup) {
+      if (plan.newerBackup().isPresent() && !ignoresNewerBackup) {
         missingOptions.add("--ignore-newer-backup");
       }
     }

@@ -29,9 +29,14 @@ import java.util.stream.Collectors;
  * @param keyspace has the settings to restore
  * @param parts in the order of their hashes
  * @param gaps the hashes that no backup has
+ * @param newerBackup a regular backup with writes that the salvaged disks lack
  */
 record RestorePlan(
-    CutKeyspace keyspace, List<KeyspaceChain> sources, List<Part> parts, List<HashRange> gaps) {
+    CutKeyspace keyspace,
+    List<KeyspaceChain> sources,
+    List<Part> parts,
+    List<HashRange> gaps,
+    Optional<Manifest> newerBackup) {
 
   private static final Comparator<CutShard> BY_LOG =
       Comparator.comparingLong(CutShard::term).thenComparingLong(CutShard::index);
@@ -61,7 +66,11 @@ record RestorePlan(
     }
     parts.sort(Comparator.comparingLong(part -> part.shard().from()));
     return new RestorePlan(
-        sources.getFirst().contents().keyspace(), sources, parts, coverage.gaps());
+        sources.getFirst().contents().keyspace(),
+        sources,
+        parts,
+        coverage.gaps(),
+        Optional.empty());
   }
 
   private static boolean hasOlderLog(CutShard shard, List<Part> copies) {
@@ -95,7 +104,11 @@ record RestorePlan(
   }
 
   RestorePlan with(CutKeyspace otherSettings) {
-    return new RestorePlan(otherSettings, sources, parts, gaps);
+    return new RestorePlan(otherSettings, sources, parts, gaps, newerBackup);
+  }
+
+  RestorePlan withNewerBackup(Optional<Manifest> newer) {
+    return new RestorePlan(keyspace, sources, parts, gaps, newer);
   }
 
   /** Present for a leaderless keyspace on salvaged disks. */

@@ -196,9 +196,10 @@ record RestorePlanner(
         sources.add(catalog.chain(backup, name));
       }
     }
-    RestorePlan plan = RestorePlan.of(sources);
-    plan.describeSalvage().forEach(err::println);
-    compareWithNewestCut(plan);
+    RestorePlan ofSources = RestorePlan.of(sources);
+    ofSources.describeSalvage().forEach(err::println);
+    RestorePlan plan = ofSources.withNewerBackup(newerBackup(ofSources));
+    plan.newerBackup().ifPresent(newer -> reportNewerBackup(plan, newer));
     if (!plan.gaps().isEmpty() && gapExitCode.isPresent()) {
       throw new CommandFailedException(
           gapExitCode.get(),
@@ -216,7 +217,7 @@ record RestorePlanner(
    * The last regular backup or increment, if it has writes that the salvaged disks lack. A salvage
    * has the date of its run, but its node may have been down for days before.
    */
-  Optional<Manifest> newerBackup(RestorePlan plan) {
+  private Optional<Manifest> newerBackup(RestorePlan plan) {
     Manifest first = plan.sources().getFirst().manifest();
     if (!first.isSalvage()) {
       return Optional.empty();
@@ -232,18 +233,13 @@ record RestorePlanner(
         .filter(cut -> plan.isBehind(cut.contents(name).keyspace()));
   }
 
-  private void compareWithNewestCut(RestorePlan plan) {
-    Optional<Manifest> newer = newerBackup(plan);
-    if (newer.isEmpty()) {
-      return;
-    }
-    String warning =
-        "backup %s has writes that the salvaged disks lack".formatted(newer.get().id());
+  private void reportNewerBackup(RestorePlan plan, Manifest newer) {
+    String warning = "backup %s has writes that the salvaged disks lack".formatted(newer.id());
     if (choice.ids().contains(BackupRepository.LATEST)) {
       throw CommandFailedException.usage(
           warning,
           "In place of 'latest' name %s, or %s for the salvaged disk."
-              .formatted(newer.get().id(), plan.ids().getFirst()));
+              .formatted(newer.id(), plan.ids().getFirst()));
     }
     warn.accept(warning);
   }

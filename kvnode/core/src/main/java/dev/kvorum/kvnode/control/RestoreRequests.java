@@ -75,7 +75,7 @@ public final class RestoreRequests {
     ClusterState state = control.state().orElseThrow();
     int nodes =
         plans.stream().mapToInt(plan -> plan.keyspace().replicationFactor()).max().orElse(0);
-    var check = new RestoreCheck(control.reportsOf(nodes), control.checkedMillis());
+    RestoreCheck check = checkFor(nodes);
     return control
         .dateConflict()
         .or(() -> check.all(state, plans))
@@ -90,7 +90,7 @@ public final class RestoreRequests {
       return new KeyspaceRequests.Made(NOT_ENABLED, -1);
     }
     awaitRun(plan);
-    RestoreCheck check = check();
+    RestoreCheck check = checkFor(0);
     return control
         .keyspaces()
         .create(
@@ -138,8 +138,11 @@ public final class RestoreRequests {
     return control.state().filter(state -> state.level() >= FeatureLevel.FILLS).isPresent();
   }
 
-  private RestoreCheck check() {
-    return new RestoreCheck(control.reports(), control.checkedMillis());
+  /**
+   * @param nodes how many nodes' reports to wait for
+   */
+  private RestoreCheck checkFor(int nodes) {
+    return new RestoreCheck(control.reportsOf(nodes), control.checkedMillis());
   }
 
   /** Deletes a keyspace that is still being restored. */
@@ -189,7 +192,7 @@ public final class RestoreRequests {
         keyspace,
         state ->
             KeyspaceValidation.replace(state, keyspace)
-                .or(() -> check().swap(state, state.keyspace(keyspace).orElseThrow())),
+                .or(() -> checkFor(0).swap(state, state.keyspace(keyspace).orElseThrow())),
         new RestoreCommand.Replace(
             keyspace, KeyspaceRequests.KEPT.toHours(), control.checkedMillis()));
   }

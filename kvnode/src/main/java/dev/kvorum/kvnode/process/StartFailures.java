@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.process;
 
 import dev.kvorum.kvnode.cli.shell.FileFailures;
+import dev.kvorum.kvnode.engine.Shortages;
 import dev.kvorum.kvnode.engine.disk.FileErrors;
 import dev.kvorum.kvnode.system.ProcessLimits;
 import java.io.IOException;
@@ -23,8 +24,7 @@ final class StartFailures {
       return "the node can't start a thread (%s): %s"
           .formatted(FileErrors.firstCause(failure).getMessage(), ProcessLimits.MORE_THREADS);
     }
-    if (FileErrors.causes(failure)
-        .anyMatch(cause -> String.valueOf(cause.getMessage()).contains("Too many open files"))) {
+    if (Shortages.isOfFiles(failure)) {
       return "the node can't start, as too many files are open: " + ProcessLimits.MORE_FILES;
     }
     return switch (failure) {

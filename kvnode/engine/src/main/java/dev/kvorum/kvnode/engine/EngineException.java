@@ -35,13 +35,6 @@ public final class EngineException extends RuntimeException {
       Pattern.compile(
           "Input/output error|No such file or directory|NoSuchFileException|Structure needs cleaning|Bad message");
 
-  /**
-   * A lack of file descriptors or of threads says nothing about the data, whatever a library or a
-   * caller has made of it.
-   */
-  private static final Pattern SHORTAGE =
-      Pattern.compile("Too many open files|unable to create native thread");
-
   private final Reason reason;
 
   public EngineException(Reason reason, String message) {
@@ -64,10 +57,8 @@ public final class EngineException extends RuntimeException {
 
   /** Whether the disk has changed or lost the engine's files, or can't read them any more. */
   public boolean isDamage() {
-    for (Throwable cause = this; cause != null; cause = cause.getCause()) {
-      if (SHORTAGE.matcher(String.valueOf(cause.getMessage())).find()) {
-        return false;
-      }
+    if (Shortages.isOfFiles(this) || Shortages.isOfThreads(this)) {
+      return false; // A shortage says nothing about the data, whatever a library has made of it.
     }
     return reason == Reason.DAMAGED
         || (reason == Reason.FAILED && LOST_DATA.matcher(String.valueOf(getMessage())).find());

@@ -1,0 +1,23 @@
+package dev.kvorum.kvnode.engine;
+
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Recognizes a lack of open files or of threads, also where a library has wrapped the error. */
+public final class Shortages {
+
+  private Shortages() {}
+
+  public static boolean isOfFiles(Throwable failure) {
+    return says(failure, "Too many open files");
+  }
+
+  public static boolean isOfThreads(Throwable failure) {
+    return says(failure, "unable to create native thread");
+  }
+
+  private static boolean says(Throwable failure, String text) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .anyMatch(cause -> String.valueOf(cause.getMessage()).contains(text));
+  }
+}

@@ -2,10 +2,16 @@ package dev.kvorum.kvnode.backup;
 
 import java.io.IOException;
 
-/** A disk has nothing to salvage, because its node has never joined a cluster. */
+/**
+ * A disk has nothing to salvage, because it has no files or its node has never joined a cluster.
+ */
 public final class EmptyDiskException extends IOException {
 
   public EmptyDiskException() {
-    super("its node has never belonged to a cluster");
+    this("its node has never belonged to a cluster");
+  }
+
+  public EmptyDiskException(String reason) {
+    super(reason);
   }
 }

@@ -80,8 +80,7 @@ final class BackupSalvage implements Callable<Integer> {
     CutSource disk;
     try {
       if (skipsEmpty && hasNoFiles(folder)) {
-        printEmpty("it has no files");
-        return;
+        throw new EmptyDiskException("it has no files");
       }
       disk = node.salvager().open(folder, paths.resolve("--scratch", scratch), err::println);
     } catch (IOException e) {

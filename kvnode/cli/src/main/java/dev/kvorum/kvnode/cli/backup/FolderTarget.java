@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.engine.disk.Directories;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
@@ -90,15 +91,25 @@ final class FolderTarget implements BackupTarget {
 
   @Override
   public void delete(String path) throws IOException {
+    Path each = root.resolve(path);
+    while (!each.equals(root) && !Files.isSymbolicLink(each) && deleteUnlessNeeded(each)) {
+      each = Objects.requireNonNull(each.getParent());
+    }
+  }
+
+  /** A folder goes with its last file, unless it is a mount point. */
+  private static boolean deleteUnlessNeeded(Path path) throws IOException {
     try {
-      for (Path each = root.resolve(path);
-          !each.equals(root) && !Directories.isLinkOrMountPoint(each);
-          each = Objects.requireNonNull(each.getParent())) {
-        Files.deleteIfExists(each);
-        FileSync.name(each);
+      Files.deleteIfExists(path);
+      FileSync.name(path);
+      return true;
+    } catch (DirectoryNotEmptyException | NoSuchFileException _) {
+      return false;
+    } catch (FileSystemException e) {
+      if (Directories.isLinkOrMountPoint(path)) {
+        return false;
       }
-    } catch (DirectoryNotEmptyException | NoSuchFileException e) {
-      // A folder goes with its last file.
+      throw e;
     }
   }
 

@@ -17,7 +17,10 @@ final class DataQuarantine {
   private static final String NOTE = "setting-aside";
   private static final String UNNAMED = "removed-unnamed-";
 
-  /** Explains the subdirectory. Releases before 0.7.0 would move one that lacks this file. */
+  /**
+   * A file that tells the administrator what the subdirectory is. Releases before 0.7.0 leave a
+   * subdirectory alone only if it has this file.
+   */
   private static final String LABEL = "set-aside";
 
   private final Path folder;

@@ -21,9 +21,6 @@ import java.util.List;
 /** The directory of one generation of a replica, from its creation to its deletion. */
 final class GenerationDirectory {
 
-  /** Suffix of the file that marks a directory as void: it is being created, or was dropped. */
-  private static final String VOID = ".void";
-
   private static final StepSize FILL_BYTES =
       new StepSize("bytes restored into a table", 1 << 20, 32);
 
@@ -117,7 +114,10 @@ final class GenerationDirectory {
     }
   }
 
-  /** A deleted directory that has stayed for the files of others is void without a mark. */
+  /**
+   * A directory that has only the files of others is void too. It is what remains of a deleted
+   * replica, whose mark is gone.
+   */
   boolean isValid() {
     return !Files.exists(mark())
         && (EngineFileNames.REPLICA.existIn(path) || EngineFileNames.REPLICA.areAloneIn(path));
@@ -133,8 +133,10 @@ final class GenerationDirectory {
   /** Turns its files into {@link KeptFiles}. */
   void keepFiles() throws IOException {
     for (Path file : EngineFileNames.REPLICA.list(path)) {
-      KeptFiles.link(storeDirectory.root(), file); // durable before the old name goes
-      Files.delete(file);
+      if (!String.valueOf(file.getFileName()).startsWith(EngineFileNames.UNPACKED_PREFIX)) {
+        KeptFiles.link(storeDirectory.root(), file); // durable before the old name goes
+        Files.delete(file);
+      }
     }
   }
 
@@ -194,6 +196,6 @@ final class GenerationDirectory {
   }
 
   private Path mark() {
-    return path.resolveSibling(name + VOID);
+    return path.resolveSibling(name + EngineFileNames.VOID_SUFFIX);
   }
 }

@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.engine.disk;
 
+import java.util.regex.Pattern;
+
 /** The names of the files that the engines and their libraries write. */
 public final class EngineFileNames {
 
@@ -11,8 +13,13 @@ public final class EngineFileNames {
       "(CURRENT|IDENTITY|LOCK|LOG(\\.old(\\.\\d+)?)?|(MANIFEST|OPTIONS)-\\d+(\\.dbtmp)?"
           + "|\\d{6,}\\.(log|ldb|sst|dbtmp))(\\.trash)*|(data|lock)\\.mdb|open(-again)?";
 
-  /** The mark of a replica's folder that is being created, or was dropped. */
-  public static final String VOID_MARK = REPLICA_NAME + "\\.void";
+  /** Ends the name of the mark of a replica's folder that is being created, or was dropped. */
+  public static final String VOID_SUFFIX = ".void";
+
+  public static final String VOID_MARK = REPLICA_NAME + Pattern.quote(VOID_SUFFIX);
+
+  /** Begins the name of the folder into which LMDB's native code is unpacked for a moment. */
+  public static final String UNPACKED_PREFIX = "kvorum-lmdb-";
 
   /** A table that RocksDB is to ingest. */
   public static final String RESTORED_TABLE = REPLICA_NAME + "-\\d+\\.restore";
@@ -24,7 +31,9 @@ public final class EngineFileNames {
   static final String TRASH = UUID + "\\.trash";
 
   /** The folder of one replica in LMDB or LevelDB. */
-  public static final OwnFiles REPLICA = OwnFiles.named(LIBRARY_FILE);
+  public static final OwnFiles REPLICA =
+      OwnFiles.named(LIBRARY_FILE)
+          .andFolders(UNPACKED_PREFIX + "\\d+", OwnFiles.named(".*(lmdb|jffi).*"));
 
   /** The folder with all replicas of one engine. */
   public static final OwnFiles STORE =

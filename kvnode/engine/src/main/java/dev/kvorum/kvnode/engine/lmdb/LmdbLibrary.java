@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.engine.lmdb;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineException.Reason;
 import dev.kvorum.kvnode.engine.disk.Directories;
+import dev.kvorum.kvnode.engine.disk.EngineFileNames;
 import dev.kvorum.kvnode.engine.disk.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,7 +26,6 @@ final class LmdbLibrary {
 
   private static final String EXTRACT_DIR = "lmdbjava.extract.dir";
   private static final String JFFI_EXTRACT_DIR = "jffi.extract.dir";
-  private static final String PREFIX = "kvorum-lmdb-";
 
   private static boolean loaded;
 
@@ -42,7 +42,7 @@ final class LmdbLibrary {
     }
     Path directory = directory(database);
     try {
-      loadFrom(Files.createTempDirectory(directory, PREFIX));
+      loadFrom(Files.createTempDirectory(directory, EngineFileNames.UNPACKED_PREFIX));
       loaded = true;
     } catch (IOException | RuntimeException | LinkageError e) {
       throw new EngineException(
@@ -84,7 +84,7 @@ final class LmdbLibrary {
 
   private static boolean canHoldPrograms(Path directory) {
     try {
-      Path probe = Files.createTempFile(directory, PREFIX, "");
+      Path probe = Files.createTempFile(directory, EngineFileNames.UNPACKED_PREFIX, "");
       boolean isExecutable = probe.toFile().setExecutable(true) && Files.isExecutable(probe);
       Files.delete(probe);
       return isExecutable;

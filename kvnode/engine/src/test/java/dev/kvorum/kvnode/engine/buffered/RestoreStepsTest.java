@@ -262,6 +262,21 @@ class RestoreStepsTest {
   }
 
   @Test
+  void theNativeCodeThatAKilledProcessHasUnpackedGoesWithItsReplica() throws IOException {
+    restoreTo(9, "key", "new");
+    for (String generation : List.of("r7", "r7.1")) {
+      Path unpacked = Files.createDirectory(directory.resolve(generation + "/kvorum-lmdb-123"));
+      Files.createFile(unpacked.resolve("lmdbjava-native-library-456.so"));
+    }
+    try (EngineStore store = open()) {
+      store.drop(REPLICA);
+    }
+    KeptFiles.deleteAll(directory);
+    open().close();
+    assertEquals(Set.of("LOCK"), entries());
+  }
+
+  @Test
   void restoresLeaveOneDirectory() throws IOException {
     try (EngineStore store = open()) {
       Engine engine = store.open(REPLICA);

@@ -36,6 +36,11 @@ public interface BackupTarget extends AutoCloseable {
     return list(folder, "", END);
   }
 
+  /** Whether listing a range costs as much as listing its whole folder. */
+  default boolean listsWholeFolders() {
+    return false;
+  }
+
   /** The names of the folders directly in a folder; it may add those of files. */
   List<String> folders(String folder) throws IOException;
 
@@ -59,6 +64,13 @@ public interface BackupTarget extends AutoCloseable {
 
   @Override
   void close();
+
+  /** Those of a folder's paths that {@link #list(String, String, String)} returns for a range. */
+  static List<String> inRange(List<String> paths, String folder, String from, String to) {
+    return paths.stream()
+        .filter(path -> path.compareTo(folder + from) >= 0 && path.compareTo(folder + to) < 0)
+        .toList();
+  }
 
   /** Opens the targets of a URL scheme whose libraries are not those of the node. */
   interface Provider {

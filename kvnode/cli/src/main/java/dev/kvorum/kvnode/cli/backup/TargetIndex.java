@@ -71,7 +71,12 @@ final class TargetIndex implements Catalog.Index {
   }
 
   private List<String> files(String folder, String from, String to) {
-    return listing(List.of(folder, from, to), () -> repository.target().list(folder, from, to));
+    BackupTarget target = repository.target();
+    if (target.listsWholeFolders()) {
+      List<String> all = listing(List.of(folder, "", BackupTarget.END), () -> target.list(folder));
+      return BackupTarget.inRange(all, folder, from, to);
+    }
+    return listing(List.of(folder, from, to), () -> target.list(folder, from, to));
   }
 
   private List<String> listing(

@@ -83,6 +83,7 @@ class LargeRepositoryTest {
     int before = count.getAndSet(0);
 
     catalog = choice().catalog();
+    target.listed.clear();
     IncrementBase base =
         IncrementBase.find(catalog, FixedCut.CLUSTER, List.of(), Optional.empty()).orElseThrow();
     assertEquals(at(DAYS, -1), base.parentOf("default").orElseThrow().name().time());
@@ -90,6 +91,7 @@ class LargeRepositoryTest {
         catalog.fromTheFuture(FixedCut.CLUSTER).isEmpty()
             && catalog.damaged(FixedCut.CLUSTER).isEmpty()
             && !catalog.hasEncrypted(FixedCut.CLUSTER));
+    assertEquals(target.listed.stream().distinct().toList(), target.listed, "each is listed once");
     return List.of(list, before, count.get());
   }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
@@ -13,6 +14,9 @@ import java.util.stream.IntStream;
 final class MemoryTarget implements BackupTarget {
 
   final NavigableMap<String, byte[]> files = new ConcurrentSkipListMap<>();
+
+  /** The folders whose files were listed, as often as that happened. */
+  final List<String> listed = new CopyOnWriteArrayList<>();
 
   /** Writes and deletions that succeed; after them the target is gone. */
   int changesLeft = Integer.MAX_VALUE;
@@ -37,9 +41,14 @@ final class MemoryTarget implements BackupTarget {
 
   @Override
   public List<String> list(String folder, String from, String to) {
-    return inPages(files.subMap(folder, folder + END).keySet()).stream()
-        .filter(path -> path.compareTo(folder + from) >= 0 && path.compareTo(folder + to) < 0)
-        .toList();
+    listed.add(folder);
+    return BackupTarget.inRange(
+        inPages(files.subMap(folder, folder + END).keySet()), folder, from, to);
+  }
+
+  @Override
+  public boolean listsWholeFolders() {
+    return true;
   }
 
   @Override

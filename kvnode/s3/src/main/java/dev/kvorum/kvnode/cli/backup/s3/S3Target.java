@@ -116,22 +116,28 @@ record S3Target(S3Client client, String bucket, String prefix, ServerSideEncrypt
   }
 
   /**
-   * Lists the whole folder. Not every store sorts by key, and then {@code start-after} or an early
-   * end would hide increments. No single answer shows whether a store sorts.
+   * Not every store sorts by key, and then {@code start-after} or an early end would hide
+   * increments. No single answer shows whether a store sorts.
    */
   @Override
+  public boolean listsWholeFolders() {
+    return true;
+  }
+
+  @Override
   public List<String> list(String folder, String from, String to) throws IOException {
-    return call(
-        "listing",
-        () ->
-            client
-                .listObjectsV2Paginator(request -> request.bucket(bucket).prefix(prefix + folder))
-                .stream()
-                .flatMap(page -> checked(page).contents().stream())
-                .map(object -> object.key().substring(prefix.length()))
-                .filter(
-                    path -> path.compareTo(folder + from) >= 0 && path.compareTo(folder + to) < 0)
-                .toList());
+    List<String> all =
+        call(
+            "listing",
+            () ->
+                client
+                    .listObjectsV2Paginator(
+                        request -> request.bucket(bucket).prefix(prefix + folder))
+                    .stream()
+                    .flatMap(page -> checked(page).contents().stream())
+                    .map(object -> object.key().substring(prefix.length()))
+                    .toList());
+    return BackupTarget.inRange(all, folder, from, to);
   }
 
   @Override

@@ -76,13 +76,18 @@ class ThreadFailureProcessTest {
       cluster = three;
       cluster.startAll();
       cluster.awaitReady();
+      cluster.awaitNewestLevel();
+      cluster.admin(0, "PUT", "/admin/keyspaces/default", "{\"logWrites\":true}");
       put(0, "large", LARGE);
       node = new DebuggedNode(debuggerPort);
       List<String> kinds =
           node.threads(ThreadFailureProcessTest::isTested).stream()
               .map(thread -> kindOf(thread.name()))
               .toList();
-      assertTrue(kinds.containsAll(List.of("kvorum-wal", "peer-accept")), kinds::toString);
+      assertTrue(
+          kinds.containsAll(
+              List.of("kvorum-wal", "peer-accept", "peer-finder", "kvorum-write-log")),
+          kinds::toString);
 
       for (String kind : kinds.stream().distinct().toList()) {
         int count = (int) kinds.stream().filter(kind::equals).count();
@@ -203,6 +208,7 @@ class ThreadFailureProcessTest {
                 "--client-tls-port=" + tlsPort,
                 "--admin-tls-port=" + (tlsPort + 1)));
     if (ordinal == 0) {
+      builder.command().add("--join=127.0.0.1:" + cluster.peerPort(1)); // starts the finder
       DebuggedNode.prepare(builder, debuggerPort);
     }
     return builder;

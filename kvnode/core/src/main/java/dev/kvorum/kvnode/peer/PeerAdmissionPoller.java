@@ -1,14 +1,17 @@
 package dev.kvorum.kvnode.peer;
 
+import dev.kvorum.kvnode.system.OptionalThreads;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -21,6 +24,7 @@ final class PeerAdmissionPoller implements Runnable {
 
   private static final System.Logger LOG = System.getLogger(PeerAdmissionPoller.class.getName());
   private static final long EVERY_MILLIS = 250;
+  private static final Executor THREADS = OptionalThreads.orCaller("peer-admission-question");
 
   private final LocalNode local;
   private final PeerProbe probe;
@@ -66,10 +70,14 @@ final class PeerAdmissionPoller implements Runnable {
   /** Asks all addresses at once, so that nodes that are down don't delay the others' answers. */
   private boolean isDecided() {
     Map<InetSocketAddress, AdmissionAnswer> answers = new ConcurrentHashMap<>();
-    var threads = Thread.ofPlatform().daemon().name("peer-admission-", 0).factory();
-    try (ExecutorService asking = Executors.newThreadPerTaskExecutor(threads)) {
-      places.get().forEach((place, whose) -> asking.execute(() -> ask(place, whose, answers)));
-    }
+    List<CompletableFuture<Void>> questions = new ArrayList<>();
+    places
+        .get()
+        .forEach(
+            (place, whose) ->
+                questions.add(
+                    CompletableFuture.runAsync(() -> ask(place, whose, answers), THREADS)));
+    questions.forEach(CompletableFuture::join);
     if (stopped.getCount() == 0) {
       return true; // another process may use the disk by now
     }

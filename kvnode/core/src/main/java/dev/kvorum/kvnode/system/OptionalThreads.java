@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.system;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 
 /**
  * Starts platform threads that the node can do without for a moment, such as that of a new
@@ -34,6 +35,15 @@ public final class OptionalThreads {
               + ProcessLimits.MORE_THREADS);
       return false;
     }
+  }
+
+  /** Gives each task a thread. While there is none, the caller runs the task itself. */
+  public static Executor orCaller(String name) {
+    return work -> {
+      if (!tryStart(name, work)) {
+        work.run();
+      }
+    };
   }
 
   /**

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.peer.PeerIdentity;
 import dev.kvorum.kvnode.peer.PeerProbe;
 import dev.kvorum.kvnode.peer.PeerResponse;
+import dev.kvorum.kvnode.system.OptionalThreads;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,8 +18,7 @@ import java.util.concurrent.Executor;
  */
 public final class BootstrapPeers {
 
-  private static final Executor THREADS =
-      work -> Thread.ofPlatform().daemon().name("kvorum-bootstrap-probe").start(work);
+  private static final Executor THREADS = OptionalThreads.orCaller("kvorum-bootstrap-probe");
 
   private final JoinTransport joinTransport;
   private final PeerProbe probe;

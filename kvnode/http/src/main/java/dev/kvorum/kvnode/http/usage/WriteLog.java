@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.http.usage;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.system.OptionalThreads;
 import dev.kvorum.kvnode.system.RestartingTask;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,6 +14,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
@@ -34,11 +37,7 @@ public final class WriteLog implements AutoCloseable {
   private final Clock clock;
   private final LongConsumer onDropped;
   private final Queue<byte[]> queue = new ArrayDeque<>();
-  private final Thread writer =
-      Thread.ofPlatform()
-          .name("kvorum-write-log")
-          .daemon()
-          .unstarted(new RestartingTask(this::run));
+  private final CountDownLatch ended = new CountDownLatch(1);
   private int queuedBytes;
   private boolean isStarted;
   private boolean isClosed;
@@ -70,8 +69,8 @@ public final class WriteLog implements AutoCloseable {
       return false;
     }
     if (!isStarted) {
-      isStarted = true;
-      writer.start();
+      // If the system has no thread now, the next line tries again.
+      isStarted = OptionalThreads.tryStart("kvorum-write-log", new RestartingTask(this::run));
     }
     queue.add(line);
     queuedBytes += line.length;
@@ -93,6 +92,7 @@ public final class WriteLog implements AutoCloseable {
         hasFailed = true;
       }
     }
+    ended.countDown();
   }
 
   /** Waits for lines; empty at the end. */
@@ -132,9 +132,12 @@ public final class WriteLog implements AutoCloseable {
     synchronized (this) {
       isClosed = true;
       notifyAll();
+      if (!isStarted) {
+        return;
+      }
     }
     try {
-      writer.join(CLOSE_TIME.toMillis());
+      var _ = ended.await(CLOSE_TIME.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

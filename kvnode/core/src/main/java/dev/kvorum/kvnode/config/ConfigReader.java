@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.control.bootstrap.BootstrapPlan;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.rocksdb.RocksDbOptions;
 import dev.kvorum.kvnode.kube.KubeCluster;
+import dev.kvorum.kvnode.log.DataFiles;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.peer.PeerAddress;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,6 +28,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * Reads a node's configuration: {@code kvorum.yaml}, then the environment, then flags. A name is
@@ -59,7 +62,7 @@ public final class ConfigReader {
           "lock-token");
 
   private final Map<String, Setting> given = new TreeMap<>();
-  private final SettingSources sources = new SettingSources(given);
+  private final SettingSources sources = new SettingSources(given, new LinkedHashSet<>());
   private final Map<String, String> environment;
 
   private ConfigReader(Map<String, String> environment) {
@@ -141,7 +144,7 @@ public final class ConfigReader {
         text("name").isEmpty() ? nameOf(data) : text("name"),
         data,
         text("cluster-file").isEmpty() ? Optional.empty() : Optional.of(path("cluster-file")),
-        addresses("join"),
+        joinAddresses(),
         form(),
         kubernetes(),
         ordinal(),
@@ -150,7 +153,7 @@ public final class ConfigReader {
         port("client-port"),
         port("admin-port"),
         port("peer-port"),
-        advertise(),
+        ignoringMistakeOfMember(this::advertise).orElse(""),
         sync(),
         duration("request-timeout"),
         duration("drain-timeout"),
@@ -250,16 +253,34 @@ public final class ConfigReader {
     return HostText.isWildcard(address.host()) ? "" : address.host();
   }
 
-  /**
-   * A host without a port gets the default peer port. Members of earlier releases have run with a
-   * URL in {@code join}, so that stays valid.
-   */
-  private List<PeerAddress> addresses(String name) {
-    int defaultPort = Integer.parseInt(Settings.ALL.get("peer-port"));
-    return list(name).stream()
-        .map(text -> name.equals("join") ? text.replaceFirst("^https?://([^/]+)/?$", "$1") : text)
-        .map(text -> HostText.address(text, defaultPort).orElseThrow(() -> wrong(name, ADDRESSES)))
+  /** Members of earlier releases have run with a URL here, so that stays valid. */
+  private List<PeerAddress> joinAddresses() {
+    return list("join").stream()
+        .map(text -> text.replaceFirst("^https?://([^/]+)/?$", "$1"))
+        .flatMap(text -> ignoringMistakeOfMember(() -> address("join", text)).stream())
         .toList();
+  }
+
+  /** A host without a port gets the default peer port. */
+  private PeerAddress address(String name, String text) {
+    return HostText.address(text, Integer.parseInt(Settings.ALL.get("peer-port")))
+        .orElseThrow(() -> wrong(name, ADDRESSES));
+  }
+
+  /**
+   * Earlier releases accepted malformed addresses, and a member of a cluster could run with them.
+   * Such a node gets a warning, so that an upgrade doesn't stop it.
+   */
+  private <T> Optional<T> ignoringMistakeOfMember(Supplier<T> read) {
+    try {
+      return Optional.of(read.get());
+    } catch (ConfigException mistake) {
+      if (!DataFiles.haveCluster(path("data"))) {
+        throw mistake;
+      }
+      sources.ignored().add(mistake.getMessage() + ". The node runs without the malformed address");
+      return Optional.empty();
+    }
   }
 
   /**
@@ -267,7 +288,7 @@ public final class ConfigReader {
    * does.
    */
   private Optional<BootstrapPlan> form() {
-    List<PeerAddress> nodes = addresses("form");
+    List<PeerAddress> nodes = list("form").stream().map(text -> address("form", text)).toList();
     if (given.containsKey("form") && nodes.isEmpty()) {
       throw wrong("form", ADDRESSES);
     }

@@ -29,13 +29,14 @@ public final class SettingWarnings {
   }
 
   List<String> lines() {
-    return Stream.of(
-            loopbackHost(),
-            unreachableAdvertise(),
-            smallMemory("block-cache", config.blockCacheBytes()),
-            smallMemory("write-buffers", config.writeBufferBytes()))
-        .flatMap(Optional::stream)
-        .toList();
+    Stream<String> doubts =
+        Stream.of(
+                loopbackHost(),
+                unreachableAdvertise(),
+                smallMemory("block-cache", config.blockCacheBytes()),
+                smallMemory("write-buffers", config.writeBufferBytes()))
+            .flatMap(Optional::stream);
+    return Stream.concat(config.sources().ignored().stream(), doubts).toList();
   }
 
   private Optional<String> loopbackHost() {

@@ -3,8 +3,11 @@ package dev.kvorum.kvnode.log;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.disk.EngineFileNames;
 import dev.kvorum.kvnode.engine.disk.OwnFiles;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -18,7 +21,14 @@ public final class DataFiles {
       Arrays.stream(EngineKind.values())
           .map(kind -> kind.name().toLowerCase(Locale.ROOT))
           .collect(Collectors.joining("|", "(", ")"));
-  private static final String DAMAGED_STORE = ENGINE + "\\.damaged";
+
+  /** Ends the name of the folder that keeps a store which can't be opened. */
+  public static final String DAMAGED_SUFFIX = ".damaged";
+
+  /** Ends the name of the note that exists while a store's files move to that folder. */
+  public static final String SETTING_ASIDE_SUFFIX = ".setting-aside";
+
+  private static final String DAMAGED_STORE = ENGINE + Pattern.quote(DAMAGED_SUFFIX);
 
   /** The suffixes of a {@link MirroredFile}. */
   private static final String MIRRORED = "\\.(json|json\\.next|copy\\.json)";
@@ -31,7 +41,7 @@ public final class DataFiles {
       OwnFiles.named("r\\d{1,18}-\\d+-\\d+\\.(snap|part|incoming)");
 
   private static final OwnFiles SHARDS =
-      OwnFiles.named(ENGINE + "\\.setting-aside")
+      OwnFiles.named(ENGINE + Pattern.quote(SETTING_ASIDE_SUFFIX))
           .andFolders(
               ENGINE, EngineFileNames.STORE.andFolders(DAMAGED_STORE, EngineFileNames.STORE))
           .andFolders(DAMAGED_STORE, EngineFileNames.STORE);
@@ -58,4 +68,9 @@ public final class DataFiles {
       STATE.and(DiskSpaceMonitor.RESERVE).andFolders("warm-up", WARM_UP);
 
   private DataFiles() {}
+
+  /** Whether the node of a data directory has formed or joined a cluster. */
+  public static boolean haveCluster(Path folder) {
+    return Files.exists(folder.resolve("map.json"));
+  }
 }

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.engine.disk.EngineFileNames;
+import dev.kvorum.kvnode.log.DataFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -70,7 +71,7 @@ record DamagedStore(Path folder) {
   }
 
   private Path beside() {
-    return folder.resolveSibling(folder.getFileName() + ".damaged");
+    return folder.resolveSibling(folder.getFileName() + DataFiles.DAMAGED_SUFFIX);
   }
 
   private Path inside() {
@@ -78,6 +79,6 @@ record DamagedStore(Path folder) {
   }
 
   private Path note() {
-    return folder.resolveSibling(folder.getFileName() + ".setting-aside");
+    return folder.resolveSibling(folder.getFileName() + DataFiles.SETTING_ASIDE_SUFFIX);
   }
 }

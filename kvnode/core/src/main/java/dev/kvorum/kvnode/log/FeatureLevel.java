@@ -188,6 +188,9 @@ public final class FeatureLevel {
   /** Shards remember the steps back of the date and the outages that they have counted. */
   public static final int DATE_HISTORIES = 7;
 
+  /** A forwarded write may ask the leader to wait only briefly for a locked key. */
+  public static final int SHORT_LOCK_WAITS = 7;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 7;
 

@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
+import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
 import dev.kvorum.kvnode.shard.route.ReadGroup;
@@ -24,12 +25,15 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -53,6 +57,12 @@ public final class FakeStore implements KeyValueStore {
 
   final Queue<ReadGroup> readGroups = new ConcurrentLinkedQueue<>();
 
+  /** Reads of these keys wait until they are removed, except in a group. */
+  final Set<String> locked = ConcurrentHashMap.newKeySet();
+
+  /** Of each write so far. */
+  final Queue<LockPatience> patiences = new ConcurrentLinkedQueue<>();
+
   volatile long version;
   volatile Command lastCommand;
   volatile Consistency lastConsistency;
@@ -68,7 +78,7 @@ public final class FakeStore implements KeyValueStore {
    * Called with the number of each page of a scan before it is read; may throw or return another
    * result.
    */
-  volatile PageHook pages = _ -> Optional.empty();
+  public volatile PageHook pages = _ -> Optional.empty();
 
   /** Answers requests for changes. */
   public volatile Function<ChangesRequest, ChangesResult> changes =
@@ -91,7 +101,7 @@ public final class FakeStore implements KeyValueStore {
     return ((Command.Write) lastCommand).condition();
   }
 
-  interface PageHook {
+  public interface PageHook {
     Optional<ScanResult> before(int page);
   }
 
@@ -110,6 +120,7 @@ public final class FakeStore implements KeyValueStore {
   @Override
   public synchronized Outcome.OfWrite write(String keyspace, Command command, long deadlineNanos) {
     writtenToOne = false;
+    patiences.add(LockPatience.current());
     lastCommand = command;
     lastDeadlineNanos = deadlineNanos;
     if (writes.isPresent()) {
@@ -238,6 +249,12 @@ public final class FakeStore implements KeyValueStore {
       String keyspace, byte[] key, Consistency consistency, long deadlineNanos) {
     lastConsistency = consistency;
     lastDeadlineNanos = deadlineNanos;
+    while (isLocked(key)) {
+      if (System.nanoTime() - deadlineNanos >= 0) {
+        return new Outcome.Locked();
+      }
+      LockSupport.parkNanos(1_000_000);
+    }
     if (reads.isPresent()) {
       return reads.get().get();
     }
@@ -264,8 +281,16 @@ public final class FakeStore implements KeyValueStore {
   public List<Outcome.OfRead> readGroup(String keyspace, ReadGroup group, long deadlineNanos) {
     readGroups.add(group);
     return group.keys().stream()
-        .map(key -> read(keyspace, key, Consistency.LINEARIZABLE, deadlineNanos))
+        .map(
+            key ->
+                isLocked(key)
+                    ? new Outcome.Locked()
+                    : read(keyspace, key, Consistency.LINEARIZABLE, deadlineNanos))
         .toList();
+  }
+
+  private boolean isLocked(byte[] key) {
+    return !locked.isEmpty() && locked.contains(new String(key, StandardCharsets.UTF_8));
   }
 
   @Override

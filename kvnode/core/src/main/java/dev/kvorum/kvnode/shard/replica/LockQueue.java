@@ -161,7 +161,7 @@ final class LockQueue {
     mayRelease |=
         waiting.removeIf(
             each -> {
-              boolean isOver = each.write().isOver(now);
+              boolean isOver = now - each.write().waitsForLockUntil(each.sinceNanos()) >= 0;
               if (isOver) {
                 heap.release(each.heapBytes());
                 each.write().end(new Outcome.Locked());

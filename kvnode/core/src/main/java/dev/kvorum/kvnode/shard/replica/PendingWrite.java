@@ -54,6 +54,7 @@ public final class PendingWrite implements ReplicaInput {
   private final EntryKind kind;
   private final byte[] command;
   private final DiskSpace diskSpace;
+  private final LockPatience patience;
   private final long deadlineNanos;
   private final Consumer<WriteResult> end;
   private final Optional<WriteTrace> trace;
@@ -64,19 +65,30 @@ public final class PendingWrite implements ReplicaInput {
    */
   public PendingWrite(
       byte[] command, DiskSpace diskSpace, long deadlineNanos, Consumer<WriteResult> end) {
-    this(EntryKind.COMMAND, command, diskSpace, deadlineNanos, end, Optional.empty());
+    this(command, diskSpace, LockPatience.UNTIL_DEADLINE, deadlineNanos, end);
+  }
+
+  public PendingWrite(
+      byte[] command,
+      DiskSpace diskSpace,
+      LockPatience patience,
+      long deadlineNanos,
+      Consumer<WriteResult> end) {
+    this(EntryKind.COMMAND, command, diskSpace, patience, deadlineNanos, end, Optional.empty());
   }
 
   private PendingWrite(
       EntryKind kind,
       byte[] command,
       DiskSpace diskSpace,
+      LockPatience patience,
       long deadlineNanos,
       Consumer<WriteResult> end,
       Optional<WriteTrace> trace) {
     this.kind = kind;
     this.command = command;
     this.diskSpace = diskSpace;
+    this.patience = patience;
     this.deadlineNanos = deadlineNanos;
     this.end = end;
     this.trace = trace;
@@ -92,7 +104,13 @@ public final class PendingWrite implements ReplicaInput {
       ShardCommand command, long deadlineNanos, Consumer<WriteResult> end) {
     byte[] encoded = ShardCommandCodec.encode(command);
     return new PendingWrite(
-        EntryKind.SHARD, encoded, DiskSpace.FREED, deadlineNanos, end, Optional.empty());
+        EntryKind.SHARD,
+        encoded,
+        DiskSpace.FREED,
+        LockPatience.UNTIL_DEADLINE,
+        deadlineNanos,
+        end,
+        Optional.empty());
   }
 
   /**
@@ -104,13 +122,14 @@ public final class PendingWrite implements ReplicaInput {
     var timed = new WriteTrace(clock.nanos());
     Consumer<WriteResult> report = _ -> stages.accept(timed.end(clock.nanos()));
     return new PendingWrite(
-        kind, command, diskSpace, deadlineNanos, report.andThen(end), Optional.of(timed));
+        kind, command, diskSpace, patience, deadlineNanos, report.andThen(end), Optional.of(timed));
   }
 
   /** A copy that runs an action before its callback. */
   PendingWrite whenEnded(Runnable action) {
     Consumer<WriteResult> first = _ -> action.run();
-    return new PendingWrite(kind, command, diskSpace, deadlineNanos, first.andThen(end), trace);
+    return new PendingWrite(
+        kind, command, diskSpace, patience, deadlineNanos, first.andThen(end), trace);
   }
 
   Optional<WriteTrace> trace() {
@@ -122,7 +141,7 @@ public final class PendingWrite implements ReplicaInput {
    * memory for it.
    */
   PendingWrite withoutCommand() {
-    return new PendingWrite(kind, NO_COMMAND, diskSpace, deadlineNanos, end, trace);
+    return new PendingWrite(kind, NO_COMMAND, diskSpace, patience, deadlineNanos, end, trace);
   }
 
   boolean isOfShard() {
@@ -139,6 +158,11 @@ public final class PendingWrite implements ReplicaInput {
 
   boolean isOver(long nowNanos) {
     return nowNanos - deadlineNanos >= 0;
+  }
+
+  /** When the write stops waiting for a lock that it has met at this time. */
+  long waitsForLockUntil(long sinceNanos) {
+    return patience.waitsUntil(sinceNanos, deadlineNanos);
   }
 
   public void end(Outcome.OfWrite outcome) {

@@ -161,6 +161,7 @@ public final class ForwardHandler implements RequestHandler {
     shard.beginWrite(
         write.command(),
         write.diskSpace(),
+        write.patience(),
         deadline,
         RequestTrace.current(),
         end -> reply.send(encode(forSender(end)), UNKNOWN));

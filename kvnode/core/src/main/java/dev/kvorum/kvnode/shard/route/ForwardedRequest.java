@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import java.util.List;
 
@@ -23,8 +24,17 @@ sealed interface ForwardedRequest {
   /**
    * @param command encoded
    */
-  record Write(long shard, int remainingMillis, PendingWrite.DiskSpace diskSpace, byte[] command)
-      implements ForwardedRequest {}
+  record Write(
+      long shard,
+      int remainingMillis,
+      PendingWrite.DiskSpace diskSpace,
+      LockPatience patience,
+      byte[] command)
+      implements ForwardedRequest {
+    Write(long shard, int remainingMillis, PendingWrite.DiskSpace diskSpace, byte[] command) {
+      this(shard, remainingMillis, diskSpace, LockPatience.UNTIL_DEADLINE, command);
+    }
+  }
 
   record Read(long shard, int remainingMillis, Consistency consistency, byte[] key)
       implements ForwardedRequest {}

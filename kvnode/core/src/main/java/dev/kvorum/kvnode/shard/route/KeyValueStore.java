@@ -54,7 +54,8 @@ public interface KeyValueStore {
   }
 
   /**
-   * Returns the outcomes of the first keys. If there is none, the caller reads them one by one.
+   * Returns the outcomes of the first keys. If there is none, the caller reads them one by one. A
+   * locked key gets its refusal at once.
    *
    * @param group whose keys have the same {@link #readGroupOf}
    */

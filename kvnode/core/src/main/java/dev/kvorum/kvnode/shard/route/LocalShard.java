@@ -17,6 +17,7 @@ import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.replica.ChangeWaiters;
 import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.replica.PendingRead;
 import dev.kvorum.kvnode.shard.replica.PendingReads;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
@@ -73,9 +74,10 @@ public final class LocalShard implements Shard {
   }
 
   @Override
-  public WriteResult write(byte[] command, PendingWrite.DiskSpace diskSpace, long deadlineNanos) {
+  public WriteResult write(
+      byte[] command, PendingWrite.DiskSpace diskSpace, LockPatience patience, long deadlineNanos) {
     var end = new ResultWaiter<WriteResult>();
-    beginWrite(command, diskSpace, deadlineNanos, RequestTrace.current(), end);
+    beginWrite(command, diskSpace, patience, deadlineNanos, RequestTrace.current(), end);
     return end.await();
   }
 
@@ -83,10 +85,11 @@ public final class LocalShard implements Shard {
   public void beginWrite(
       byte[] command,
       PendingWrite.DiskSpace diskSpace,
+      LockPatience patience,
       long deadlineNanos,
       Optional<RequestTrace> trace,
       Consumer<WriteResult> end) {
-    var plain = new PendingWrite(command, diskSpace, deadlineNanos, end);
+    var plain = new PendingWrite(command, diskSpace, patience, deadlineNanos, end);
     trace.ifPresent(RequestTrace::asksHere);
     PendingWrite write = trace.isPresent() ? plain.traced(clock, trace.get()::add) : plain;
     if (write.diskSpace() == PendingWrite.DiskSpace.USED
@@ -157,16 +160,7 @@ public final class LocalShard implements Shard {
   @Override
   public List<Outcome.OfRead> readGroup(ReadGroup group, long deadlineNanos) {
     return switch (requestPermission(Consistency.LINEARIZABLE, deadlineNanos)) {
-      case ReadPermission.Granted _ -> {
-        List<Outcome.OfRead> outcomes = inEngine(group, deadlineNanos);
-        if (outcomes.isEmpty() || !(outcomes.getFirst() instanceof Outcome.Locked)) {
-          yield outcomes;
-        }
-        yield findWhenFree(group.keys().getFirst(), deadlineNanos)
-                instanceof ShardRead.Answered(Outcome.OfRead first)
-            ? List.of(first)
-            : List.of();
-      }
+      case ReadPermission.Granted _ -> inEngine(group, deadlineNanos);
       case ReadPermission.Refused(Outcome.Refusal why) -> List.of(why);
     };
   }

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.shard.route;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -29,22 +30,36 @@ public record ReadGroup(List<byte[]> keys, int bytesMax) {
   }
 
   /**
-   * Ends before a key that is locked or of another shard, before a value that doesn't fit, and at
-   * the deadline. A first key that is locked gets its refusal.
+   * Ends before a key of another shard, before a value that doesn't fit, and at the deadline. A
+   * locked key gets its refusal, and so do later reads of that key: the caller repeats the first
+   * read, which could otherwise see a newer value than they.
+   *
+   * <p>If the first key is free, the group ends before a locked one. Nodes before 0.7.0 wait for a
+   * lock only if the first outcome names it.
    */
   List<Outcome.OfRead> read(Function<byte[], ShardRead> engine, BooleanSupplier isOverdue) {
     List<Outcome.OfRead> outcomes = new ArrayList<>(keys.size());
+    List<byte[]> locked = new ArrayList<>(0);
     long bytes = 0;
     for (byte[] key : keys) {
-      if (!(engine.apply(key) instanceof ShardRead.Answered(Outcome.OfRead outcome))
-          || outcome instanceof Outcome.Locked && !outcomes.isEmpty()) {
+      if (!locked.isEmpty() && locked.stream().anyMatch(each -> Arrays.equals(each, key))) {
+        outcomes.add(new Outcome.Locked());
+        continue;
+      }
+      if (!(engine.apply(key) instanceof ShardRead.Answered(Outcome.OfRead outcome))) {
         break;
+      }
+      if (outcome instanceof Outcome.Locked) {
+        if (locked.isEmpty() && !outcomes.isEmpty()) {
+          break;
+        }
+        locked.add(key);
       }
       bytes += outcome instanceof Outcome.Found found ? found.value().length : 0;
       if (bytes <= bytesMax || outcomes.isEmpty()) {
         outcomes.add(outcome);
       }
-      if (bytes > bytesMax || outcome instanceof Outcome.Locked || isOverdue.getAsBoolean()) {
+      if (bytes > bytesMax || isOverdue.getAsBoolean()) {
         break;
       }
     }

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * A group of reads, by any replica of its shard. A refusal is the only outcome of its result.
+ * A group of reads, by any replica of its shard. A refusal of the whole group is the only outcome
+ * of its result.
  *
  * @param withoutShard the outcome if the map has no shard for the first key
  */
@@ -25,9 +26,6 @@ record ReadGroupRequest(
     replicas.answered(shard, replica, !noLeader);
     if (outcomes.isEmpty()) {
       return new Attempt.NotOwner<>();
-    }
-    if (outcomes.getFirst() instanceof Outcome.Locked) {
-      return new Attempt.Locked<>(outcomes);
     }
     return noLeader ? new Attempt.NoLeader<>() : new Attempt.Done<>(outcomes, true);
   }

@@ -17,6 +17,7 @@ import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.ForwardedWrites;
+import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.util.List;
@@ -75,10 +76,12 @@ final class RemoteShard implements Shard {
   }
 
   @Override
-  public WriteResult write(byte[] command, PendingWrite.DiskSpace diskSpace, long deadlineNanos) {
+  public WriteResult write(
+      byte[] command, PendingWrite.DiskSpace diskSpace, LockPatience patience, long deadlineNanos) {
     return resultOf(
         sendRequest(
-            new ForwardedRequest.Write(shard, remaining(deadlineNanos), diskSpace, command),
+            new ForwardedRequest.Write(
+                shard, remaining(deadlineNanos), diskSpace, patience, command),
             deadlineNanos));
   }
 
@@ -86,12 +89,14 @@ final class RemoteShard implements Shard {
   public void beginWrite(
       byte[] command,
       PendingWrite.DiskSpace diskSpace,
+      LockPatience patience,
       long deadlineNanos,
       Optional<RequestTrace> trace,
       Consumer<WriteResult> end) {
     byte[] payload =
         RequestCodec.encode(
-            new ForwardedRequest.Write(shard, remaining(deadlineNanos), diskSpace, command));
+            new ForwardedRequest.Write(
+                shard, remaining(deadlineNanos), diskSpace, patience, command));
     Optional<TracedForward> traced = TracedForward.begin(trace, node);
     watch.request(
         peers,
@@ -119,7 +124,8 @@ final class RemoteShard implements Shard {
    *
    * @param follower its term is the only one in which the write is valid
    */
-  WriteResult write(Command command, RaftReplica follower, long deadlineNanos) {
+  WriteResult write(
+      Command command, RaftReplica follower, LockPatience patience, long deadlineNanos) {
     try (ForwardedWrites.Write write = follower.forwarded().begin(follower.status())) {
       WriteResult answer =
           until(
@@ -129,6 +135,7 @@ final class RemoteShard implements Shard {
               .write(
                   CommandCodec.encode(command, write.id()),
                   PendingWrite.DiskSpace.of(command),
+                  patience,
                   deadlineNanos);
       if (!(answer instanceof WriteResult.Ended(Outcome.Unknown _))) {
         return answer;

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
+import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Changes;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.FindRecord;
@@ -32,6 +33,7 @@ final class RequestCodec {
   private static final byte SCAN_GROUP = 10;
   private static final byte ALL_CHANGES = 11;
   private static final byte FIND_RECORD = 12;
+  private static final byte IMPATIENT_WRITE = 13;
 
   private RequestCodec() {}
 
@@ -86,10 +88,11 @@ final class RequestCodec {
     long shard = in.getLong();
     int remaining = in.getInt();
     return switch (kind) {
-      case 1 -> {
+      case 1, IMPATIENT_WRITE -> {
         PendingWrite.DiskSpace diskSpace =
             WireBuffer.flag(in) ? PendingWrite.DiskSpace.USED : PendingWrite.DiskSpace.FREED;
-        yield new Write(shard, remaining, diskSpace, WireBuffer.bytes(in));
+        LockPatience patience = kind == 1 ? LockPatience.UNTIL_DEADLINE : LockPatience.SHORT;
+        yield new Write(shard, remaining, diskSpace, patience, WireBuffer.bytes(in));
       }
       case 2 -> new Read(shard, remaining, WireBuffer.consistency(in), WireBuffer.bytes(in));
       case READS ->
@@ -129,7 +132,7 @@ final class RequestCodec {
 
   private static int kind(ForwardedRequest request) {
     return switch (request) {
-      case Write _ -> 1;
+      case Write write -> write.patience() == LockPatience.SHORT ? IMPATIENT_WRITE : 1;
       case Read _ -> 2;
       case Reads _ -> READS;
       case Scan scan when scan.shards().size() > 1 -> SCAN_GROUP;

@@ -26,6 +26,7 @@ import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
+import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.route.WriteRequest.Repeat;
 import java.util.ArrayList;
@@ -89,11 +90,16 @@ public final class Router implements KeyValueStore {
 
   private WriteRequest writeRequest(String keyspace, Command command) {
     Repeat ifRepeatable = writers.isOwn(command) ? Repeat.IF_LOST : Repeat.IF_LOST_OR_SLOW;
-    return new WriteRequest(
-        command,
-        command.isRepeatable() ? ifRepeatable : Repeat.NEVER,
-        replicas,
-        () -> notFound(keyspace));
+    var request =
+        new WriteRequest(
+            command,
+            command.isRepeatable() ? ifRepeatable : Repeat.NEVER,
+            replicas,
+            () -> notFound(keyspace));
+    if (LockPatience.current() == LockPatience.SHORT && map.allows(FeatureLevel.SHORT_LOCK_WAITS)) {
+      request.setPatience(LockPatience.SHORT);
+    }
+    return request;
   }
 
   private Outcome.OfWrite send(
@@ -199,7 +205,7 @@ public final class Router implements KeyValueStore {
     List<Outcome.OfRead> outcomes =
         RequestRetry.ofKey(shared, keyspace, PartitionKey.hash(group.keys().getFirst()))
             .run(new ReadGroupRequest(group, replicas, () -> notFound(keyspace)), deadlineNanos);
-    return outcomes.getFirst() instanceof Outcome.Refusal why
+    return outcomes.getFirst() instanceof Outcome.Refusal why && !(why instanceof Outcome.Locked)
         ? Collections.nCopies(
             group.keys().size(), isClosed(keyspace, why) ? new Outcome.KeyspaceNotReady() : why)
         : outcomes;

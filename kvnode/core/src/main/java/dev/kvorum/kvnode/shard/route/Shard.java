@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
+import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +22,8 @@ public sealed interface Shard permits LocalShard, RemoteShard {
   /**
    * @param command encoded
    */
-  WriteResult write(byte[] command, PendingWrite.DiskSpace diskSpace, long deadlineNanos);
+  WriteResult write(
+      byte[] command, PendingWrite.DiskSpace diskSpace, LockPatience patience, long deadlineNanos);
 
   /**
    * As {@link #write}, but returns at once.
@@ -31,13 +33,17 @@ public sealed interface Shard permits LocalShard, RemoteShard {
   void beginWrite(
       byte[] command,
       PendingWrite.DiskSpace diskSpace,
+      LockPatience patience,
       long deadlineNanos,
       Optional<RequestTrace> trace,
       Consumer<WriteResult> end);
 
   ShardRead read(byte[] key, Consistency consistency, long deadlineNanos);
 
-  /** The outcomes of the first keys, or one refusal; none if the first key is of another shard. */
+  /**
+   * The outcomes of the first keys, or one refusal; none if the first key is of another shard. It
+   * waits for no lock.
+   */
   List<Outcome.OfRead> readGroup(ReadGroup group, long deadlineNanos);
 
   /** May wait until there is a change, or almost until the deadline. */

@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
+import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.RequestRetry.Attempt;
@@ -44,6 +45,7 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
   private final Requester requester = Requester.current();
   private boolean mayBeApplied;
   private boolean waitsForLocks = true;
+  private LockPatience patience = LockPatience.UNTIL_DEADLINE;
 
   /**
    * A write of the node itself.
@@ -128,6 +130,7 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
     leader.beginWrite(
         command.get(),
         diskSpace,
+        patience,
         until(attempt, deadlineNanos),
         trace,
         result -> end.accept(after(shard, result)));
@@ -160,16 +163,18 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
   private WriteResult write(ShardDescriptor shard, Shard leader, long untilNanos) {
     if (leader instanceof RemoteShard remote) {
       if (isIdempotent()) {
-        return replicas.untilReplaced(shard, remote).write(command.get(), diskSpace, untilNanos);
+        return replicas
+            .untilReplaced(shard, remote)
+            .write(command.get(), diskSpace, patience, untilNanos);
       }
       Optional<RaftReplica> follower = replicas.follower(shard);
       if (ofClient.isPresent() && follower.isPresent()) {
         return replicas
             .untilNobodyAnswers(remote, follower.get())
-            .write(ofClient.get(), follower.get(), untilNanos);
+            .write(ofClient.get(), follower.get(), patience, untilNanos);
       }
     }
-    return leader.write(command.get(), diskSpace, untilNanos);
+    return leader.write(command.get(), diskSpace, patience, untilNanos);
   }
 
   @Override
@@ -192,6 +197,11 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
     waitsForLocks = false;
   }
 
+  /** Holds until an answer is lost. Giving up at a lock would then leave the outcome unknown. */
+  void setPatience(LockPatience chosen) {
+    patience = chosen;
+  }
+
   /** A refused repeat proves nothing about an earlier attempt, which may be applied. */
   boolean isRefusedRepeat(Outcome.OfWrite outcome) {
     return mayBeApplied && outcome instanceof Outcome.Refusal;
@@ -203,13 +213,16 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
 
   private Attempt<Outcome.OfWrite> ended(ShardDescriptor shard, Outcome.OfWrite outcome) {
     if (outcome instanceof Outcome.Locked) {
-      return waitsForLocks
+      return waitsForLocks && patience == LockPatience.UNTIL_DEADLINE
           ? new Attempt.Locked<>(mayBeApplied ? new Outcome.Unknown() : outcome)
           : new Attempt.Done<>(outcome, true);
     }
     boolean lost = outcome instanceof Outcome.Unknown;
     boolean noLeader = outcome instanceof Outcome.NoLeader;
-    mayBeApplied |= lost;
+    if (lost) {
+      mayBeApplied = true;
+      patience = LockPatience.UNTIL_DEADLINE;
+    }
     if (outcome instanceof Outcome.PartlyOwned && ofClient.isPresent() && mayBeApplied) {
       return new Attempt.Done<>(new Outcome.Unknown(), false);
     }

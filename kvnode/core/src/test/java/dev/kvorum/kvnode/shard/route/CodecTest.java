@@ -52,6 +52,7 @@ import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
+import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.Stage;
 import java.io.ByteArrayOutputStream;
@@ -206,6 +207,17 @@ class CodecTest {
                 RequestCodec.encode(
                     new ForwardedRequest.Reads(
                         2, 9, new ReadGroup(List.of(bytes("a"), bytes("bc")), 1000)))),
+            bytes -> RequestCodec.encode(RequestCodec.decode(bytes))),
+        new Kind(
+            "impatient-write-request",
+            List.of(
+                RequestCodec.encode(
+                    new ForwardedRequest.Write(
+                        1,
+                        5000,
+                        PendingWrite.DiskSpace.USED,
+                        LockPatience.SHORT,
+                        bytes("command")))),
             bytes -> RequestCodec.encode(RequestCodec.decode(bytes))),
         new Kind(
             "reads-reply", readsReplies(), bytes -> ReplyCodec.encode(ReplyCodec.reads(bytes))),

@@ -26,6 +26,7 @@ import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.replica.FakeClock;
+import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.TestGroup;
@@ -261,12 +262,18 @@ class LocalShardTest {
     byte[] put = CommandCodec.encode(put("k", "w"));
     assertEquals(
         refused,
-        blocking(() -> full.write(put, PendingWrite.DiskSpace.of(put("k", "w")), deadline())));
+        blocking(
+            () ->
+                full.write(
+                    put,
+                    PendingWrite.DiskSpace.of(put("k", "w")),
+                    LockPatience.UNTIL_DEADLINE,
+                    deadline())));
     byte[] delete = CommandCodec.encode(ScriptedLog.delete("k"));
     var diskSpace = PendingWrite.DiskSpace.of(ScriptedLog.delete("k"));
     assertEquals(
         new WriteResult.Ended(new Outcome.Deleted(2)),
-        blocking(() -> full.write(delete, diskSpace, deadline())));
+        blocking(() -> full.write(delete, diskSpace, LockPatience.UNTIL_DEADLINE, deadline())));
   }
 
   /** A voter that is gone may have had all entries. */

@@ -4,10 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A key is the length of its value; 0 is of another shard. */
 class ReadGroupTest {
@@ -28,6 +33,26 @@ class ReadGroupTest {
   @Test
   void itReadsOneKeyAfterItsDeadline() {
     assertEquals(1, answered(() -> true, 1, 1));
+  }
+
+  /** The lock of key 1 ends while the group is read. */
+  @ParameterizedTest
+  @CsvSource({"1 2 1 3, Locked Found Locked Found", "2 1 3, Found"})
+  void aLockedKeyStaysLockedForItsGroupAndIsNamedFirst(String keys, String outcomes) {
+    var isLocked = new AtomicBoolean(true);
+    List<Outcome.OfRead> read =
+        new ReadGroup(
+                Stream.of(keys.split(" ")).map(key -> new byte[Integer.parseInt(key)]).toList(), 10)
+            .read(
+                key ->
+                    new ShardRead.Answered(
+                        key.length == 1 && isLocked.getAndSet(false)
+                            ? new Outcome.Locked()
+                            : new Outcome.Found(key, 1, OptionalLong.empty())),
+                () -> false);
+    assertEquals(
+        List.of(outcomes.split(" ")),
+        read.stream().map(each -> each.getClass().getSimpleName()).toList());
   }
 
   private static int answered(BooleanSupplier isOverdue, int... keys) {

@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.ReadGroup;
 import dev.kvorum.kvnode.sim.SimContext;
@@ -56,9 +57,18 @@ record TransactionSender(SimContext context, List<SimNode> nodes, SplittableRand
 
   void write(Command command, Consumer<Outcome.OfWrite> end) {
     ask(
-        (store, deadline) -> store.write(ClusterState.DEFAULT_KEYSPACE, command, deadline),
+        (store, deadline) ->
+            patienceFor(command, deadline)
+                .during(() -> store.write(ClusterState.DEFAULT_KEYSPACE, command, deadline)),
         new Outcome.Unknown(),
         end);
+  }
+
+  /** Some plain writes are lines of a joined batch. The deadline decides, so no number is drawn. */
+  private static LockPatience patienceFor(Command command, long deadlineNanos) {
+    return command instanceof Command.Write && Long.bitCount(deadlineNanos) % 2 == 0
+        ? LockPatience.SHORT
+        : LockPatience.UNTIL_DEADLINE;
   }
 
   /** Reads keys in one transaction; the end gets nothing if that fails. */

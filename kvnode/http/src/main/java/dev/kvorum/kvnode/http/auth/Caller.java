@@ -100,10 +100,36 @@ public final class Caller {
     return !passes(principal.may(needed, keyspace, key));
   }
 
-  /** Whether the credential and the right of a running watch still hold (safety rule S9). */
+  /**
+   * Whether the credential and the right of a running watch or scan still hold (safety rule S9).
+   */
   public boolean mayStillRead(String keyspace, KeyRange range) {
-    Optional<Principal> now = gate.reauthenticate(request);
-    return now.isPresent() && passes(now.get().mayRead(keyspace, range));
+    return gate.reauthenticate(request)
+        .filter(now -> passes(now.mayRead(keyspace, range)))
+        .isPresent();
+  }
+
+  /** The same for the deletion of a range. */
+  public boolean mayStillDelete(String keyspace, KeyRange range) {
+    return gate.reauthenticate(request)
+        .filter(now -> passes(now.mayDelete(keyspace, range)))
+        .isPresent();
+  }
+
+  /**
+   * The caller of a running request with its present rights; empty if its credential is refused.
+   */
+  public Optional<Caller> renewed() {
+    if (!gate.isEnforced()) {
+      return Optional.of(this);
+    }
+    return gate.reauthenticate(request)
+        .map(
+            now -> {
+              var renewed = new Caller(gate, now, request);
+              renewed.recorded = recorded;
+              return renewed;
+            });
   }
 
   /**

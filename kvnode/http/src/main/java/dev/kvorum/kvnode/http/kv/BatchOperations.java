@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.shard.machine.command.RequestId;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.ReadGroup;
 import io.helidon.webserver.http.ServerRequest;
@@ -20,30 +21,57 @@ import java.util.OptionalLong;
 
 /** Carries out lines of a batch; any thread. */
 record BatchOperations(
-    KeyValueStore store, String keyspace, Optional<WriterRequest> writer, ServerRequest request) {
+    KeyValueStore store,
+    String keyspace,
+    Optional<WriterRequest> writer,
+    LockPatience patience,
+    ServerRequest request) {
 
-  /** Returns what a single request would be answered; throws nothing. */
-  HttpResponse.Whole answer(BatchLine line, long deadlineNanos) {
+  /** The response to a line whose key is locked. */
+  static final HttpResponse.Whole LOCKED = OutcomeResponses.of(new Outcome.Locked());
+
+  /**
+   * Returns what a single request would be answered; throws nothing.
+   *
+   * @param locksUntilNanos when a read stops waiting for a lock
+   */
+  HttpResponse.Whole answer(BatchLine line, long locksUntilNanos, long deadlineNanos) {
     try {
       return switch (line) {
         case BatchLine.Write(var command, var preconditions) ->
             OutcomeResponses.ofWrite(
-                new ConditionalWrites(store::write)
-                    .write(
-                        keyspace,
-                        command.with(writer.map(RequestId.class::cast)),
-                        preconditions,
-                        deadlineNanos),
+                patience.during(
+                    () ->
+                        new ConditionalWrites(store::write)
+                            .write(
+                                keyspace,
+                                command.with(writer.map(RequestId.class::cast)),
+                                preconditions,
+                                deadlineNanos)),
                 command,
                 preconditions);
         case BatchLine.Get _, BatchLine.Check _ ->
-            response(
-                line, store.read(keyspace, line.key(), Consistency.LINEARIZABLE, deadlineNanos));
+            response(line, read(line.key(), locksUntilNanos, deadlineNanos));
         case BatchLine.Refused refused -> refused.response();
       };
     } catch (RuntimeException | Error e) {
       return failure(line, e);
     }
+  }
+
+  /** A group of reads waits for no lock, so it finds out whether the short wait is needed. */
+  private Outcome.OfRead read(byte[] key, long locksUntilNanos, long deadlineNanos) {
+    if (locksUntilNanos - deadlineNanos >= 0
+        || store.isLeaderless(keyspace)
+        || readGroupOf(key).isEmpty()) {
+      return store.read(keyspace, key, Consistency.LINEARIZABLE, deadlineNanos);
+    }
+    Outcome.OfRead atOnce = store.readGroup(keyspace, ReadGroup.of(key), deadlineNanos).getFirst();
+    if (!(atOnce instanceof Outcome.Locked) || System.nanoTime() - locksUntilNanos >= 0) {
+      return atOnce;
+    }
+    Outcome.OfRead later = store.read(keyspace, key, Consistency.LINEARIZABLE, locksUntilNanos);
+    return later instanceof Outcome.Refusal ? atOnce : later;
   }
 
   /** The group of a key, as {@link KeyValueStore#groupOf}. */
@@ -55,12 +83,20 @@ record BatchOperations(
     return store.readGroupOf(keyspace, key);
   }
 
-  /** As {@link #answer}. Of reads, the last ones may get no response. */
+  /**
+   * As {@link #answer}, but a group of reads waits for no lock, and its last lines may get no
+   * response.
+   */
   List<HttpResponse.Whole> answers(BatchGroup group, long deadlineNanos) {
     List<BatchLine> lines = group.lines();
     try {
       return switch (group.kind()) {
-        case SINGLE -> List.of(answer(lines.getFirst(), deadlineNanos));
+        case SINGLE ->
+            List.of(
+                answer(
+                    lines.getFirst(),
+                    patience.waitsUntil(System.nanoTime(), deadlineNanos),
+                    deadlineNanos));
         case WRITES ->
             write(lines.stream().map(BatchLine.Write.class::cast).toList(), deadlineNanos);
         case READS -> read(lines, group.answerBytesMax(), deadlineNanos);
@@ -72,7 +108,8 @@ record BatchOperations(
 
   private List<HttpResponse.Whole> write(List<BatchLine.Write> writes, long deadlineNanos) {
     var group = new WriteGroup(writes.stream().map(BatchLine.Write::command).toList(), writer);
-    List<Outcome.OfWrite> outcomes = store.writeGroup(keyspace, group, deadlineNanos);
+    List<Outcome.OfWrite> outcomes =
+        patience.during(() -> store.writeGroup(keyspace, group, deadlineNanos));
     List<HttpResponse.Whole> responses = new ArrayList<>(writes.size());
     for (int i = 0; i < writes.size(); i++) {
       BatchLine.Write write = writes.get(i);

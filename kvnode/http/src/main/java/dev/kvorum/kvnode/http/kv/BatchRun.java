@@ -13,7 +13,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.BlockingQueue;
@@ -28,6 +31,9 @@ import java.util.concurrent.TimeUnit;
  * answers in order. Each {@link BatchGroup} has a virtual thread, unless it is the whole batch;
  * everything else happens on the thread of the request. While the client doesn't take the answer,
  * no further line begins.
+ *
+ * <p>A read that meets a lock is put off until its answer is due. While it waits it takes nothing
+ * that the other lines need, so they are carried out meanwhile.
  */
 public final class BatchRun {
 
@@ -74,10 +80,13 @@ public final class BatchRun {
 
   /**
    * @param postponed reads that have got no answer, and begin again
+   * @param locked reads that have met a lock, each with the end of its time
    */
-  private record GroupEnd(List<Ended> answered, List<Integer> postponed) {}
+  private record GroupEnd(
+      List<Ended> answered, List<Integer> postponed, Map<Integer, Long> locked) {}
 
   private final List<BatchLine> lines;
+  private final BatchRights rights;
   private final BatchOperations operations;
   private final BatchCapacity capacity;
   private final Deadlines deadlines;
@@ -89,6 +98,10 @@ public final class BatchRun {
   /** The answers of lines that have ended, until they are written. */
   private final Ended[] answers;
 
+  /** The reads that have met a lock and are put off, each with the end of its time. */
+  private final Map<Integer, Long> locked = new HashMap<>();
+
+  private final long begunNanos = System.nanoTime();
   private int underWay;
   private boolean isGrouping;
   private BatchGroup.Kind reads = BatchGroup.Kind.READS;
@@ -103,11 +116,13 @@ public final class BatchRun {
 
   BatchRun(
       List<BatchLine> lines,
+      BatchRights rights,
       BatchOperations operations,
       BatchCapacity capacity,
       Deadlines deadlines,
       Memory memory) {
     this.lines = lines;
+    this.rights = rights;
     this.operations = operations;
     this.capacity = capacity;
     this.deadlines = deadlines;
@@ -124,6 +139,8 @@ public final class BatchRun {
           Executors.newThreadPerTaskExecutor(task -> THREADS.newThread(Requester.inherit(task)))) {
         var responses = new BatchResponses(out, format);
         while (due < answers.length) {
+          rights.renew();
+          resumeLockedRead(threads);
           beginLines(threads);
           awaitDue(responses);
           writeAnswers(responses, metrics);
@@ -135,6 +152,19 @@ public final class BatchRun {
       }
     } finally {
       releaseUnwritten();
+    }
+  }
+
+  private void resumeLockedRead(Executor threads) {
+    if (!locked.containsKey(due)) {
+      return;
+    }
+    long ownDeadlineNanos = Objects.requireNonNull(locked.remove(due));
+    if (isOver()) {
+      end(answered(due, BatchOperations.LOCKED));
+    } else {
+      underWay++;
+      beginDue(rights.permitted(lines.get(due)), ownDeadlineNanos, threads);
     }
   }
 
@@ -164,13 +194,14 @@ public final class BatchRun {
         break;
       }
       int line = next.getAsInt();
-      Optional<BatchGroup> group = groups.tryAdd(line, lines.get(line));
+      BatchLine operation = rights.permitted(lines.get(line));
+      Optional<BatchGroup> group = groups.tryAdd(line, operation);
       if (group.isEmpty() && line != due) {
         break;
       }
       begin(line);
       if (group.isEmpty()) {
-        threads.execute(() -> ended.add(new GroupEnd(List.of(carryOutDue(line)), List.of())));
+        beginDue(operation, deadlines.batchNanos(), threads);
       } else if (group.get().kind() == BatchGroup.Kind.READS) {
         addRepeatedReads(line, group.get(), groups);
       }
@@ -200,35 +231,48 @@ public final class BatchRun {
   }
 
   private GroupEnd carryOut(BatchGroup group) {
+    long deadlineNanos = lineDeadlineNanos();
     List<HttpResponse.Whole> responses =
-        capacity.end(group, operations.answers(group, lineDeadlineNanos()));
+        capacity.end(group, operations.answers(group, deadlineNanos));
     List<Integer> numbers = group.numbers();
     List<Ended> answered = new ArrayList<>(numbers.size());
+    Map<Integer, Long> metLock = new HashMap<>();
     try (RequestUsage.Lines counted = usage.lines()) {
-      for (HttpResponse.Whole response : responses) {
-        BatchLine line = group.lines().get(answered.size());
-        counted.add(line.kind(), line.key(), line.valueBytes(), response);
-        answered.add(
-            new Ended(
-                numbers.get(answered.size()),
-                response,
-                capacity.reservedBytes(group, response),
-                () -> {}));
+      for (int i = 0; i < responses.size(); i++) {
+        BatchLine line = group.lines().get(i);
+        HttpResponse.Whole response = responses.get(i);
+        int earlyBytes = capacity.reservedBytes(group, response);
+        if (line.isRead() && response.equals(BatchOperations.LOCKED)) {
+          capacity.written(earlyBytes);
+          metLock.put(numbers.get(i), deadlineNanos);
+        } else {
+          counted.add(line.kind(), line.key(), line.valueBytes(), response);
+          answered.add(new Ended(numbers.get(i), response, earlyBytes, () -> {}));
+        }
       }
     }
-    return new GroupEnd(answered, numbers.subList(answered.size(), numbers.size()));
+    return new GroupEnd(answered, numbers.subList(responses.size(), numbers.size()), metLock);
   }
 
-  /** Without a share of the capacity, so that each batch gets on. */
-  private Ended carryOutDue(int line) {
-    BatchLine operation = lines.get(line);
-    HttpResponse.Whole response =
-        capacity.answerDue(
-            operation,
-            () -> operations.answer(operation, lineDeadlineNanos()),
-            deadlines.batchNanos());
-    count(operation, response);
-    return new Ended(line, response, 0, () -> capacity.dueWritten(operation, response));
+  /**
+   * Begins the due line without a share of the capacity, so that each batch gets on.
+   *
+   * @param ownDeadlineNanos the line waits no longer for a lock
+   */
+  private void beginDue(BatchLine operation, long ownDeadlineNanos, Executor threads) {
+    int line = due;
+    long locksUntilNanos = operations.patience().waitsUntil(begunNanos, ownDeadlineNanos);
+    threads.execute(
+        () -> {
+          HttpResponse.Whole response =
+              capacity.answerDue(
+                  operation,
+                  () -> operations.answer(operation, locksUntilNanos, lineDeadlineNanos()),
+                  deadlines.batchNanos());
+          count(operation, response);
+          var answer = new Ended(line, response, 0, () -> capacity.dueWritten(operation, response));
+          ended.add(new GroupEnd(List.of(answer), List.of(), Map.of()));
+        });
   }
 
   private long lineDeadlineNanos() {
@@ -237,12 +281,22 @@ public final class BatchRun {
   }
 
   private void end(GroupEnd group) {
-    underWay -= group.answered().size() + group.postponed().size();
+    underWay -= group.answered().size() + group.postponed().size() + group.locked().size();
+    locked.putAll(group.locked());
     group.answered().forEach(this::end);
     group.postponed().forEach(order::postpone);
-    if (!group.postponed().isEmpty() && group.answered().size() < GROUPED_READS_MIN) {
+    if (!group.postponed().isEmpty() && hasMetLargeValues(group)) {
       reads = BatchGroup.Kind.SINGLE;
     }
+  }
+
+  /** A group may also end early before a locked key, or before a key of another shard. */
+  private static boolean hasMetLargeValues(GroupEnd group) {
+    List<Ended> answered = group.answered();
+    int bytes = answered.stream().mapToInt(Ended::earlyBytes).sum();
+    return answered.isEmpty()
+        ? group.locked().isEmpty()
+        : answered.size() < GROUPED_READS_MIN && bytes >= BatchGroup.BYTES_MAX / GROUPED_READS_MIN;
   }
 
   private void end(Ended line) {
@@ -260,7 +314,7 @@ public final class BatchRun {
   /** Waits until some line has ended, unless the due one has its answer or gets none. */
   private void awaitDue(BatchResponses responses) throws IOException {
     try {
-      while (answers[due] == null && underWay > 0 && !isTooLate(due)) {
+      while (answers[due] == null && underWay > 0 && !isTooLate(due) && !locked.containsKey(due)) {
         GroupEnd first = ended.poll(FLUSH_NANOS, TimeUnit.NANOSECONDS);
         if (first == null) {
           flush(responses);

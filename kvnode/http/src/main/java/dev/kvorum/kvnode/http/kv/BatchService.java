@@ -19,12 +19,12 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -111,8 +111,13 @@ final class BatchService {
         return Problems.busy(Limit.REQUEST_MEMORY);
       }
       try {
-        List<BatchLine> parsed = permitted(parse(body, writer), keyspace, caller);
-        var operations = new BatchOperations(store, keyspace, writer, request);
+        List<BatchLine> parsed = parse(body, writer);
+        LockPatience patience =
+            Preference.SHORT_LOCK_WAIT.isIn(request)
+                ? LockPatience.SHORT
+                : LockPatience.UNTIL_DEADLINE;
+        var operations = new BatchOperations(store, keyspace, writer, patience, request);
+        var rights = new BatchRights(caller, keyspace);
         // The run orders the lines when the body is garbage: that takes as much memory for a
         // moment.
         return new HttpResponse.Streamed(
@@ -121,6 +126,7 @@ final class BatchService {
             out ->
                 new BatchRun(
                         parsed,
+                        rights,
                         operations,
                         capacity,
                         deadlines(deadlineNanos),
@@ -159,21 +165,6 @@ final class BatchService {
       BatchWriters.requireRepeatable(parsed, body);
     }
     return parsed;
-  }
-
-  /** Replaces each line that lacks its right. */
-  private static List<BatchLine> permitted(List<BatchLine> lines, String keyspace, Caller caller) {
-    Optional<HttpResponse.Whole> refusal = Optional.empty();
-    List<BatchLine> permitted = new ArrayList<>(lines.size());
-    for (BatchLine line : lines) {
-      if (line.isRefused(caller, keyspace)) {
-        refusal = refusal.or(() -> Optional.of(Problems.answer(caller.forbidden(""))));
-        permitted.add(new BatchLine.Refused(line, refusal.orElseThrow()));
-      } else {
-        permitted.add(line);
-      }
-    }
-    return permitted;
   }
 
   /** Ignored, they would promise what a batch doesn't keep. */

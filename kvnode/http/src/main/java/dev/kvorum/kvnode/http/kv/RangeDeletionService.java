@@ -19,6 +19,7 @@ import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.RangeDeletion;
@@ -82,10 +83,16 @@ final class RangeDeletionService {
       return Problems.busy(Limit.REQUEST_MEMORY);
     }
     try {
+      // A refused page ends the deletion with a cursor, whose request then gets the real refusal.
+      RangeDeletion.Pages pages =
+          (name, page, until) ->
+              caller.mayStillDelete(name, parameters.rest())
+                  ? store.scan(name, page, until)
+                  : new ScanResult.Refused(new Outcome.NoLeader());
       var deletion =
           new RangeDeletion(
               store,
-              store::scan,
+              pages,
               task ->
                   Thread.ofVirtual().name("kvorum-range-deletion").start(Requester.inherit(task)),
               Clock.SYSTEM,

@@ -38,8 +38,8 @@ import java.util.Optional;
  *
  * <p>The response is streamed in pages, so that a node holds at most one of them. The first page is
  * read before the status is sent. If the response reaches its size limit or deadline, or memory or
- * a shard isn't available, it ends with a cursor and is complete up to there. A response that
- * breaks off has no last chunk.
+ * a shard isn't available, or the caller loses its right, it ends with a cursor and is complete up
+ * to there. A response that breaks off has no last chunk.
  */
 final class ScanService {
 
@@ -102,7 +102,7 @@ final class ScanService {
           List.of(format.contentType(), CacheControl.NO_CACHE),
           out -> {
             try (pagedScan) {
-              pagedScan.write(format, out);
+              pagedScan.write(format, out, caller);
             }
           });
     } finally {
@@ -168,7 +168,7 @@ final class ScanService {
       return result;
     }
 
-    void write(LineFormat format, OutputStream out) throws IOException {
+    void write(LineFormat format, OutputStream out, Caller caller) throws IOException {
       var lines = new ScanLines(format, parameters.projection(), out);
       snapshot.ifPresent(_ -> RequestUsage.current().endPauses());
       lines.begin();
@@ -178,7 +178,9 @@ final class ScanService {
         if (more.isPresent() && !isEnough()) {
           rest = more.get();
           TrackedConnection.current().restAfterLongWrite();
-          read();
+          if (caller.mayStillRead(keyspace, parameters.from().range())) {
+            read();
+          }
         }
       }
       if (parameters.isCount()) {

@@ -54,7 +54,6 @@ public final class WatchService implements Gate.Guarded {
 
   private static final Set<String> PARAMETERS = Set.of("prefix", "prefix64", "from", "changes");
   private static final HeaderName LAST_EVENT_ID = HeaderNames.create("Last-Event-ID");
-  private static final HeaderName PREFER = HeaderNames.create("Prefer");
   private static final byte[] ANY = {};
 
   private final Watches watches;
@@ -153,7 +152,7 @@ public final class WatchService implements Gate.Guarded {
         };
     var wishes =
         new EventWriter.Wishes(
-            acceptsEvents(request), inList.isPresent() || prefersResumableList(request));
+            acceptsEvents(request), inList.isPresent() || Preference.RESUMABLE_LIST.isIn(request));
     return switch (begun) {
       case ChangesResult.Page _ ->
           EventWriter.stream(
@@ -196,12 +195,6 @@ public final class WatchService implements Gate.Guarded {
   private static boolean acceptsEvents(ServerRequest request) {
     return request.headers().values(HeaderNames.ACCEPT).stream()
         .anyMatch(type -> type.toLowerCase(Locale.ROOT).contains(EventWriter.MEDIA_TYPE));
-  }
-
-  /** Older nodes ignore this preference (RFC 7240), but would reject a new parameter. */
-  private static boolean prefersResumableList(ServerRequest request) {
-    return request.headers().values(PREFER).stream()
-        .anyMatch(preference -> preference.strip().equalsIgnoreCase("resumable-list"));
   }
 
   /** Closes the connection: otherwise refused watches keep the places that are left for others. */

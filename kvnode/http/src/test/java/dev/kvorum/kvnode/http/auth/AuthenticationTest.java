@@ -26,6 +26,7 @@ import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.UserCommand;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.tls.LiveTls;
 import dev.kvorum.kvnode.tls.TestCa;
@@ -33,6 +34,7 @@ import dev.kvorum.kvnode.tls.TlsSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -40,6 +42,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -285,18 +289,71 @@ class AuthenticationTest {
       assertEquals("HTTP/1.1 200 OK", connection.line());
       while (!connection.line().isEmpty()) {}
       assertTrue(connection.chunk().length > 0);
-      servers.change(
-          revision ->
-              switch (taken) {
-                case "token" -> new UserCommand.RevokeToken(revision, token.id());
-                case "user" -> new UserCommand.RemoveUser(revision, "orders");
-                default -> new UserCommand.PutUser(revision, "orders", List.of(), AdminLevel.NONE);
-              });
+      takeAway(taken);
       int chunks = 0;
       while (connection.chunk().length > 0) {
         assertTrue(++chunks < 3, "the watch goes on");
       }
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "GET, token",
+    "GET, user",
+    "GET, right",
+    "DELETE, token",
+    "DELETE, user",
+    "DELETE, right"
+  })
+  void aRunningScanOrDeletionReadsNoFurtherPage(String method, String taken) throws IOException {
+    for (int i = 0; i < 5_000; i++) {
+      servers.ports.store.rows.put(
+          RawConnection.latin1("orders/" + i), new FakeStore.Row(NOTHING, 1));
+    }
+    var pages = new AtomicInteger();
+    servers.ports.store.pages =
+        _ -> {
+          if (pages.incrementAndGet() == 1) {
+            takeAway(taken);
+          }
+          return Optional.empty();
+        };
+    String limit = method.equals("GET") ? "&limit=5000" : "";
+    Response answer =
+        servers.ports.client(
+            method + " /kv/default?prefix=orders/" + limit + ClosedServers.bearer(token));
+    assertTrue(answer.text().contains("\"cursor\":\""), answer::text);
+    assertEquals(1, pages.get());
+  }
+
+  /** The lines have one key, so each begins when the one before it has ended. */
+  @ParameterizedTest
+  @CsvSource({"token, 401", "user, 401", "right, 403"})
+  void aRunningBatchBeginsNoFurtherLine(String taken, int status) throws IOException {
+    servers.ports.store.writes =
+        Optional.of(
+            () -> {
+              takeAway(taken);
+              LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
+              return new Outcome.Created(1);
+            });
+    String lines =
+        "{\"key\":\"orders/1\",\"value\":\"x\"}\n{\"op\":\"get\",\"key\":\"orders/1\"}\n";
+    Response batch = servers.ports.client("POST /kv/default" + ClosedServers.bearer(token), lines);
+    assertEquals(
+        List.of("{\"status\":201", "{\"status\":" + status, "{\"lines\":2"),
+        batch.text().lines().map(line -> line.split(",")[0]).toList());
+  }
+
+  private void takeAway(String taken) {
+    servers.change(
+        revision ->
+            switch (taken) {
+              case "token" -> new UserCommand.RevokeToken(revision, token.id());
+              case "user" -> new UserCommand.RemoveUser(revision, "orders");
+              default -> new UserCommand.PutUser(revision, "orders", List.of(), AdminLevel.NONE);
+            });
   }
 
   @Test

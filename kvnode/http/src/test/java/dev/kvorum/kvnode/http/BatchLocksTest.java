@@ -1,0 +1,103 @@
+package dev.kvorum.kvnode.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.kvorum.kvnode.shard.replica.LockPatience;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Gets of one shard, where the keys X and Y are locked, a is free, and L has a large value. */
+class BatchLocksTest {
+  private static final String SHORT_WAIT = "\r\nPrefer: short-lock-wait";
+
+  private final TestServers fake = new TestServers();
+
+  @BeforeEach
+  void fill() {
+    fake.store.locked.addAll(Set.of("X", "Y"));
+    for (String key : List.of("X", "Y", "a", "L")) {
+      var row =
+          new FakeStore.Row(RawConnection.latin1(key.repeat(key.equals("L") ? 300_000 : 1)), 1);
+      fake.store.rows.put(RawConnection.latin1(key), row);
+    }
+  }
+
+  @AfterEach
+  void close() {
+    fake.close();
+  }
+
+  /** All orders of three keys that have a locked one. */
+  static Stream<String> batches() {
+    return IntStream.range(0, 64)
+        .mapToObj(
+            n -> "" + "XYaL".charAt(n & 3) + "XYaL".charAt(n >> 2 & 3) + "XYaL".charAt(n >> 4))
+        .filter(
+            keys ->
+                keys.contains("X")
+                    && (!keys.contains("Y") || keys.indexOf('X') < keys.indexOf('Y')));
+  }
+
+  @ParameterizedTest
+  @MethodSource("batches")
+  void withAShortWaitOnlyTheLockedLinesAreRefusedAndSoon(String keys) throws IOException {
+    long began = System.nanoTime();
+    assertEquals(expected(keys), statuses("?timeout=60s" + SHORT_WAIT, keys));
+    assertTrue(System.nanoTime() - began < Duration.ofSeconds(4).toNanos(), "a line has waited");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Xa", "aXYa", "XaXL"})
+  void theFreeLinesAreReadAlthoughALockedLineTakesAllTheTime(String keys) throws IOException {
+    long began = System.nanoTime();
+    assertEquals(expected(keys), statuses("?timeout=2s", keys));
+    assertTrue(System.nanoTime() - began >= Duration.ofSeconds(2).toNanos(), "it has not waited");
+  }
+
+  @Test
+  void aLockedLineGetsItsValueWhenTheLockEnds() throws IOException {
+    CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS).execute(fake.store.locked::clear);
+    assertEquals("200 200 200 200", statuses("", "XaYX"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", SHORT_WAIT})
+  void thePreferenceReachesWritesInGroupsAndAlone(String header) throws IOException {
+    String lines =
+        "{\"key\":\"b\",\"value\":\"x\"}\n{\"op\":\"touch\",\"key\":\"a\",\"ttl\":\"1h\"}";
+    fake.client("POST /kv/default" + header, lines);
+    LockPatience patience = header.isEmpty() ? LockPatience.UNTIL_DEADLINE : LockPatience.SHORT;
+    assertEquals(List.of(patience, patience), List.copyOf(fake.store.patiences));
+  }
+
+  private static String expected(String keys) {
+    return keys.replaceAll("[aL]", "200 ").replaceAll("[XY]", "in-transaction ").strip();
+  }
+
+  private String statuses(String options, String keys) throws IOException {
+    String lines =
+        keys.chars()
+            .mapToObj(key -> "{\"op\":\"get\",\"key\":\"%c\"}".formatted(key))
+            .collect(Collectors.joining("\n"));
+    return fake.client("POST /kv/default" + options, lines)
+        .text()
+        .lines()
+        .limit(keys.length())
+        .map(line -> line.contains("in-transaction") ? "in-transaction" : line.substring(10, 13))
+        .collect(Collectors.joining(" "));
+  }
+}

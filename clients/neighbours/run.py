@@ -33,9 +33,9 @@ class Cluster:
         urls = os.environ["KVORUM_ENDPOINTS"].split(",")
         nodes = [Node(url, os.environ["KVORUM_CA_PEM"], os.environ["KVORUM_TOKEN"]) for url in urls]
         routes = [list(map(json.loads, node.ask("GET", "/kv/neighbours?routes=true").splitlines())) for node in nodes]
-        ids, shards = [each[0]["node"] for each in routes], routes[0][1:]
-        first, middle, last = (ids.index(shard["leader"]) for shard in shards)
-        assert len({first, middle, last}) == 3, "each node must have one shard"
+        shards = routes[0][1:]
+        led = [[shard.get("leader") for shard in own].index(head["node"]) for head, *own in routes]
+        middle, last = led.index(1), led.index(2)
         self.node = nodes[middle]  # It has to forward each request.
         self._decider = int(pathlib.Path(data, f"node{last + 1}", "pid").read_text().split()[0])
         self.tag, self._tag_of_decider = _tag_in(shards[0]), _tag_in(shards[-1])

@@ -241,13 +241,10 @@ func TestReplacedFilesAreUsed(t *testing.T) {
 }
 
 func TestBankAndCounterAreExactThroughFaults(t *testing.T) {
-	if os.Getenv("STOP_FILE") == "" {
-		t.Skip(".ci/clients faults runs this")
-	}
+	isRunning := runThroughFaults(t)
 	shop, ctx, _ := cluster(t)
 	const counter, accounts = "go/counter", 8
 	account := func(i int) string { return fmt.Sprint("go/account/", i) }
-	isRunning := func() bool { return errors.Is(errOf(os.Stat(os.Getenv("STOP_FILE"))), os.ErrNotExist) }
 	var balances [accounts]atomic.Int64
 	var count, watched atomic.Int64
 	var audit []kvorum.Op

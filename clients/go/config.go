@@ -40,7 +40,8 @@ type Config struct {
 	// Transport sends the requests in place of the client's own connections, for example through a
 	// proxy or with a client certificate. It then resolves names and checks certificates, so CA,
 	// CAFile and TLSName have no effect. It must not repeat a request or follow a redirect. An
-	// [http.Transport] is safe: it repeats none of the client's writes.
+	// [http.Transport] is safe with HTTP/1.1. With HTTP/2 it repeats any request whose stream a proxy
+	// resets, so turn that off in its Protocols.
 	//
 	// A request has the values of its call's context. A request for joined calls has the values of
 	// only one of these calls.

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 	"unicode/utf8"
 )
 
@@ -13,6 +15,8 @@ import (
 const (
 	maxKeyBytes   = 1024
 	maxValueBytes = 1 << 20
+	minTTL        = time.Second
+	maxTTL        = 3650 * 24 * time.Hour
 )
 
 var methods = map[string]string{
@@ -82,7 +86,40 @@ func (op Op) checkAsLine() error {
 			return invalid(http.StatusBadRequest, "bad-body", fmt.Sprintf("%s in a batch takes no option %q", op.kind, name))
 		}
 	}
+	if fault := op.faultOfOptions(); fault != "" {
+		return invalid(http.StatusBadRequest, "bad-body", fault)
+	}
 	return nil
+}
+
+// faultOfOptions describes a value that is out of range, or two options that contradict each other.
+func (op Op) faultOfOptions() string {
+	if text := op.member("ttl"); text != "" && text != "none" {
+		if ttl, err := time.ParseDuration(text); err != nil || ttl < minTTL || ttl > maxTTL {
+			return "a TTL must be from a second to 3650 days, and not " + text
+		}
+	}
+	if op.member("ifMatch") != "" && op.member("ifNoneMatch") != "" {
+		return "IfAbsent contradicts IfMatch and IfExists"
+	}
+	if least, most := op.member("min"), op.member("max"); least != "" && most != "" {
+		lowest, _ := strconv.ParseInt(least, 10, 64) // Min and Max have formatted both
+		highest, _ := strconv.ParseInt(most, 10, 64)
+		if lowest > highest {
+			return "Min is above Max"
+		}
+	}
+	return ""
+}
+
+// member returns the value that the options give a member of the line, or an empty text.
+func (op Op) member(name string) string {
+	for _, option := range slices.Backward(op.options) {
+		if option.member == name {
+			return option.value
+		}
+	}
+	return ""
 }
 
 // appendLine appends the operation as a line of a batch. It must have passed checkAsLine.

@@ -44,7 +44,9 @@ func ExampleConfig_transport() {
 
 func connectThroughProxy() (*kvorum.Client, error) {
 	config := kvorum.ConfigFromEnv()
-	config.Transport = &http.Transport{Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: 64}
+	var http1 http.Protocols
+	http1.SetHTTP1(true)
+	config.Transport = &http.Transport{Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: 64, Protocols: &http1}
 	return kvorum.New(config)
 }
 

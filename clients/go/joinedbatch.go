@@ -9,12 +9,16 @@ import (
 	"time"
 )
 
+// With this preference a locked key holds up the other lines of its batch only briefly.
+var joinedBatchHeader = append(slices.Clip(batchHeader), headerField{"Prefer", "short-lock-wait"})
+
 // A joinedBatch sends several calls of a lane as one part, on a goroutine of its own. Only that
 // goroutine uses the part and its lines.
 type joinedBatch struct {
 	lane  *lane
 	part  *part
 	calls []*joinedCall
+	own   ticket // noTicket once the lane no longer counts the batch
 	// ctx has the values of the first call's context. It ends when no call waits for the batch any more.
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -24,8 +28,8 @@ type joinedBatch struct {
 }
 
 // newJoinedBatch copies the values of the calls. It needs the lane's mutex.
-func newJoinedBatch(l *lane, calls []*joinedCall) *joinedBatch {
-	b := &joinedBatch{lane: l, calls: calls, openCalls: len(calls)}
+func newJoinedBatch(l *lane, calls []*joinedCall, own ticket) *joinedBatch {
+	b := &joinedBatch{lane: l, calls: calls, own: own, openCalls: len(calls)}
 	b.ctx, b.cancel = context.WithCancel(context.WithoutCancel(calls[0].ctx))
 	const usualOverheadBytes = 40
 	size, deadline := 0, time.Time{}
@@ -53,7 +57,7 @@ func newJoinedBatch(l *lane, calls []*joinedCall) *joinedBatch {
 	return b
 }
 
-func (b *joinedBatch) send(own ticket) {
+func (b *joinedBatch) send() {
 	if err := b.part.repeat(b.ctx, b.attempt); err != nil {
 		if last := lastAttempt(err); last != nil && last.isTooLong {
 			b.lane.pauseJoining()
@@ -62,7 +66,14 @@ func (b *joinedBatch) send(own ticket) {
 	}
 	// The callers that have just been woken run first. Their next calls then get into the next batch.
 	runtime.Gosched()
-	b.lane.end(own, b.valueBytes/len(b.calls))
+	b.leaveLane()
+}
+
+func (b *joinedBatch) leaveLane() {
+	if b.own != noTicket {
+		b.lane.end(b.own, b.valueBytes/len(b.calls))
+		b.own = noTicket
+	}
 }
 
 // attempt returns nil if no call is open any more.
@@ -70,9 +81,20 @@ func (b *joinedBatch) attempt(ctx context.Context) *Error {
 	if !b.prepareAttempt() {
 		return nil
 	}
+	b.part.header = batchHeader
+	if !b.waitsOnlyForLocks() {
+		b.part.header = joinedBatchHeader
+	}
 	failure := b.part.attempt(ctx)
 	b.update(b.takeResult)
+	if failure != nil && b.waitsOnlyForLocks() {
+		b.leaveLane() // the wait may be long, and says nothing about the shard
+	}
 	return failure
+}
+
+func (b *joinedBatch) waitsOnlyForLocks() bool {
+	return !slices.ContainsFunc(b.part.open, func(l *line) bool { return l.lastFailure == nil || l.lastFailure.Type != "in-transaction" })
 }
 
 // prepareAttempt leaves out the lines for which no call waits, and reports whether any line is left.

@@ -141,6 +141,34 @@ func TestCallsThatNoLineCanCarryDoNotWait(t *testing.T) {
 	must(h.shop.Put(ctx, key, nil, kvorum.TTL(time.Hour), kvorum.TTL(time.Minute)))
 	must(h.shop.Get(ctx, key, kvorum.Stale()))
 	must(h.shop.TryLock(ctx, key, time.Hour))
+	for _, invalid := range [][]kvorum.Option{
+		{kvorum.TTL(999 * time.Millisecond)}, {kvorum.TTL(-time.Hour)}, {kvorum.TTL(3651 * 24 * time.Hour)},
+		{kvorum.IfAbsent(), kvorum.IfMatch(7)}, {kvorum.Min(2), kvorum.Max(1)},
+	} {
+		must(h.shop.Add(ctx, keyIn(0, "n"), 1, invalid...)) // the fake node doesn't check them
+	}
+}
+
+func TestOnlyLockedLinesWaitLongAndTheirLaneGoesOn(t *testing.T) {
+	isWaiting, unlock := make(chan struct{}), make(chan struct{})
+	h := holdShard(t, kvorum.Config{}, func(w http.ResponseWriter, r fakeRequest, carryOut func(http.ResponseWriter)) {
+		if r.Header.Get("Prefer") == "short-lock-wait" {
+			sendResults(w, []fakeResult{{Status: 503, Type: problemPrefix + "in-transaction"}, {Status: 200, Value: "1"}})
+			return
+		}
+		if r.has(keyIn(0, "locked")) {
+			close(isWaiting)
+			<-unlock
+		}
+		carryOut(w)
+	})
+	t.Cleanup(func() { close(unlock) })
+	_, free := h.add(t.Context(), t, "locked"), h.add(t.Context(), t, "free")
+	h.release()
+	<-isWaiting
+	equal(t, h.batches(), []int{2, 1})
+	is(t, free(), nil)
+	must(h.shop.Add(t.Context(), keyIn(0, "later"), 1))
 }
 
 func TestACallThatEndsInItsLaneIsNeverSent(t *testing.T) {

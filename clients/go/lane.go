@@ -9,7 +9,7 @@ import (
 
 const (
 	// Calls wait this long for the lane's latest request. The time doubles with each further request
-	// that is under way.
+	// that begins before any ends.
 	lanePatience     = 10 * time.Millisecond
 	maxLaneDoublings = 7
 )
@@ -23,8 +23,10 @@ type lane struct {
 	mu       sync.Mutex
 	waiting  []*joinedCall
 	underWay int
-	issued   ticket
-	latest   ticket // noTicket when the latest request has ended
+	// begunInSilence counts the requests that have begun since one last ended.
+	begunInSilence int
+	issued         ticket
+	latest         ticket // noTicket when the latest request has ended
 	// isUrgent is set when the waiting calls should not wait for the latest request any longer.
 	isUrgent bool
 	patience *time.Timer // nil unless it runs
@@ -55,6 +57,7 @@ func (l *lane) begin() ticket {
 		return noTicket
 	}
 	l.underWay++
+	l.begunInSilence++
 	l.issued++
 	l.latest = l.issued
 	return l.latest
@@ -70,7 +73,7 @@ func (l *lane) end(ended ticket, valueBytes int) {
 	if l.latest == ended {
 		l.latest = noTicket
 	}
-	l.valueBytes = valueBytes
+	l.begunInSilence, l.valueBytes = 0, valueBytes
 	l.dispatch()
 }
 
@@ -164,7 +167,7 @@ func (l *lane) dispatch() {
 		}
 		l.stopPatience()
 		if calls := l.take(size); len(calls) > 1 {
-			go newJoinedBatch(l, calls).send(next)
+			go newJoinedBatch(l, calls, next).send()
 		} else {
 			calls[0].hasEnded, calls[0].result = true, joinResult{goesAlone: true, ticket: next}
 			close(calls[0].ended)
@@ -206,7 +209,7 @@ func (l *lane) startPatience() {
 	if l.patience != nil {
 		return
 	}
-	l.patience = time.AfterFunc(lanePatience<<min(l.underWay-1, maxLaneDoublings), func() {
+	l.patience = time.AfterFunc(lanePatience<<min(max(l.begunInSilence-1, 0), maxLaneDoublings), func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		l.stopPatience()

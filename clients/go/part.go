@@ -55,11 +55,13 @@ func (l *line) read(a *answer, r *row) *Error {
 	return failure
 }
 
+var batchHeader = []headerField{{"Content-Type", "application/x-ndjson"}}
+
 func (k *Keyspace) batchRequest(lines []*line) request {
 	return request{
 		method:  http.MethodPost,
 		path:    "/kv/" + k.name,
-		header:  []headerField{{"Content-Type", "application/x-ndjson"}},
+		header:  batchHeader,
 		isWrite: slices.ContainsFunc(lines, func(l *line) bool { return l.isWrite }),
 	}
 }

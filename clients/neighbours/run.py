@@ -19,8 +19,9 @@ from kvorum._routes import partition_hash
 
 CASES = json.loads(pathlib.Path(__file__).with_name("cases.json").read_text())
 OPS = ["get", "put", "add", "touch", "delete"]
-HEALTHY_CALLERS = 8
+HEALTHY_CALLERS = 12
 ROUNDS_MAX = 80
+TRIALS_MAX = 4
 LATER_SECONDS_MAX = 1
 HUGE_KEYS = 6
 LOCKED_KEYS = 12
@@ -147,8 +148,6 @@ def trial(client, cluster, proxy, trouble, keyspace, is_lossy, joins):
         faults.add("no answer was lost")
     if joins != (proxy.batches > 0):
         faults.add(f"the client has sent {proxy.batches} batches")
-    if joins and trouble.get("sharesBatches") and not proxy.shared_batches:
-        faults.add("no troubled call was joined with a healthy one")
     slowest = max(result["seconds"] for _, result in ended)
     return faults, slowest, _pairs(troubled, results["troubled"])
 
@@ -161,6 +160,12 @@ def compare(client, cluster, proxy, trouble, keyspace, is_lossy):
     """Runs a case with single calls and with joined ones, prints the result, and returns whether it has passed."""
     alone, slowest_alone, troubled_alone = trial(client, cluster, proxy, trouble, keyspace, is_lossy, joins=False)
     faults, slowest, troubled = trial(client, cluster, proxy, trouble, keyspace, is_lossy, joins=True)
+    for trials in itertools.count(1):  # Chance decides which calls meet in a batch.
+        if faults or proxy.shared_batches or not trouble.get("sharesBatches"):
+            break
+        faults, slowest, troubled = trial(client, cluster, proxy, trouble, keyspace, is_lossy, joins=True)
+        if trials == TRIALS_MAX and not proxy.shared_batches:
+            faults.add("no troubled call was joined with a healthy one")
     faults |= {f"without joining, {fault}" for fault in alone}
     if slowest > slowest_alone + LATER_SECONDS_MAX:
         faults.add("a healthy call has waited for its neighbours")

@@ -40,6 +40,9 @@ type call struct {
 	// waitsForKey is set when a transaction has locked the key. Each attempt begins at the end of the
 	// key's queue, so the next one should be long.
 	waitsForKey bool
+	// waitsOnlyForLocks is set when each key of the call was locked at its last attempt. Such calls take
+	// only a quarter of the client's places, so that a key that stays locked can't stop all other calls.
+	waitsOnlyForLocks, hasLockWait bool
 	// inDoubt is set while an attempt may have been applied. Only a node's result ends that doubt.
 	inDoubt          bool
 	doubtSince       instant
@@ -109,6 +112,9 @@ func (c *call) end() {
 		c.keyspace.client.writers.giveBack(c.writer)
 	}
 	c.leavePlace()
+	if c.hasLockWait {
+		c.keyspace.client.lockWaits.release()
+	}
 }
 
 // maxSilenceBefore leaves the time to try three nodes.
@@ -119,6 +125,12 @@ func maxSilenceBefore(deadline time.Time) time.Duration {
 func (c *call) takePlace(ctx context.Context) error {
 	if c.hasPlace || c.isForLock || c.openStream != nil {
 		return nil
+	}
+	if c.waitsOnlyForLocks && !c.hasLockWait {
+		if err := c.keyspace.client.lockWaits.acquire(ctx, maxQueueTime(c.deadline)); err != nil {
+			return err
+		}
+		c.hasLockWait = true
 	}
 	places := c.keyspace.client.calls
 	if err := places.acquire(ctx, maxQueueTime(c.deadline)); err != nil {
@@ -214,6 +226,7 @@ func (c *call) awaitRetry(ctx context.Context, failure *Error) error {
 	}
 	if failure.Type == "in-transaction" && !c.isForLock {
 		c.waitsForKey = true
+		c.waitsOnlyForLocks = c.waitsOnlyForLocks || c.key != ""
 	}
 	if failure.Type == "rate-limited" && c.onRateLimit == waitBeyondTimeout {
 		c.extendDeadline(ctx, time.Now().Add(max(pause, failure.retryAfter)))
@@ -240,7 +253,7 @@ func (c *call) wait(ctx context.Context, pause time.Duration) error {
 	if c.isTooLateToRepeat(time.Now().Add(pause)) {
 		return errTooLateToRepeat
 	}
-	if time.Now().Before(c.rateLimitedUntil) {
+	if time.Now().Before(c.rateLimitedUntil) || c.waitsOnlyForLocks && !c.hasLockWait {
 		c.leavePlace() // the wait may be long, and other calls would fail behind it
 	}
 	if err := client.sleepBefore(ctx, c.deadline, pause); err != nil {

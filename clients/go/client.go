@@ -31,6 +31,8 @@ type Client struct {
 	direct    *directTransport
 	transport http.RoundTripper // direct, unless the application has replaced or wrapped it
 	calls     semaphore
+	// lockWaits has a place for each of those calls for single keys that has already met a lock.
+	lockWaits semaphore
 	joining   *joining // nil if it is disabled
 	writers   writers
 	turns     turns
@@ -71,6 +73,7 @@ func New(config Config) (*Client, error) {
 		direct:    direct,
 		transport: direct,
 		calls:     make(semaphore, cmp.Or(config.MaxCalls, 64)),
+		lockWaits: make(semaphore, max(cmp.Or(config.MaxCalls, 64)/4, 1)),
 		turns:     newTurns(),
 		closed:    make(chan struct{}),
 	}

@@ -82,18 +82,19 @@ func (b *joinedBatch) attempt(ctx context.Context) *Error {
 		return nil
 	}
 	b.part.header = batchHeader
-	if !b.waitsOnlyForLocks() {
+	if !b.hasOnlyLockedLines() {
 		b.part.header = joinedBatchHeader
 	}
 	failure := b.part.attempt(ctx)
 	b.update(b.takeResult)
-	if failure != nil && b.waitsOnlyForLocks() {
-		b.leaveLane() // the wait may be long, and says nothing about the shard
+	if failure != nil && b.hasOnlyLockedLines() {
+		b.part.waitsOnlyForLocks = true
+		b.leaveLane() // the lane's further calls needn't wait for these
 	}
 	return failure
 }
 
-func (b *joinedBatch) waitsOnlyForLocks() bool {
+func (b *joinedBatch) hasOnlyLockedLines() bool {
 	return !slices.ContainsFunc(b.part.open, func(l *line) bool { return l.lastFailure == nil || l.lastFailure.Type != "in-transaction" })
 }
 

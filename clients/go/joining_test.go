@@ -171,6 +171,31 @@ func TestOnlyLockedLinesWaitLongAndTheirLaneGoesOn(t *testing.T) {
 	must(h.shop.Add(t.Context(), keyIn(0, "later"), 1))
 }
 
+func TestCallsForALockedKeyLeaveMostPlacesToOthers(t *testing.T) {
+	var waiting atomic.Int32
+	var hasMetLock sync.Map
+	unlock := make(chan struct{})
+	node := &fakeNode{intercept: func(w http.ResponseWriter, r fakeRequest, carryOut func(http.ResponseWriter)) {
+		if r.has("free") {
+			carryOut(w)
+			return
+		}
+		if _, isRepeat := hasMetLock.LoadOrStore(r.ops[0].Key, true); isRepeat {
+			waiting.Add(1)
+			<-unlock
+		}
+		sendProblem(w, 503, "in-transaction")
+	}}
+	shop := node.connect(t, kvorum.Config{MaxCalls: 8, DisableJoining: true})
+	t.Cleanup(func() { close(unlock) })
+	for i := range 12 {
+		go shop.Get(t.Context(), fmt.Sprint("locked", i))
+	}
+	await(t, func() bool { return len(node.requests()) >= 14 && waiting.Load() >= 2 })
+	must(shop.Put(t.Context(), "free", nil))
+	equal(t, waiting.Load(), 2)
+}
+
 func TestACallThatEndsInItsLaneIsNeverSent(t *testing.T) {
 	h := holdShard(t, kvorum.Config{}, nil)
 	cancelled, cancel := context.WithCancel(t.Context())

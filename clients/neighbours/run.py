@@ -148,8 +148,11 @@ def trial(client, cluster, proxy, trouble, keyspace, is_lossy, joins):
         faults.add("no answer was lost")
     if joins != (proxy.batches > 0):
         faults.add(f"the client has sent {proxy.batches} batches")
-    slowest = max(result["seconds"] for _, result in ended)
-    return faults, slowest, _pairs(troubled, results["troubled"])
+    in_trouble = _pairs(troubled, results["troubled"])
+    for call, result in in_trouble:
+        if trouble.get("neverSucceeds") and result["outcome"].startswith(("ok", "missing")):
+            faults.add(f"a troubled {call['op']} has ended as '{result['outcome']}'")
+    return faults, max(result["seconds"] for _, result in ended), in_trouble
 
 
 def _pairs(callers, results):

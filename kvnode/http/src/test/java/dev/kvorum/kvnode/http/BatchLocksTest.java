@@ -3,6 +3,9 @@ package dev.kvorum.kvnode.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.heap.HeapShare;
+import dev.kvorum.kvnode.http.common.HttpOptions;
 import dev.kvorum.kvnode.shard.replica.LockPatience;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,7 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BatchLocksTest {
   private static final String SHORT_WAIT = "\r\nPrefer: short-lock-wait";
 
-  private final TestServers fake = new TestServers();
+  private final HeapBudget heap = HeapBudget.ofHeap(512 << 20);
+  private final TestServers fake = new TestServers(HttpOptions.onAnyPort().with(heap));
 
   @BeforeEach
   void fill() {
@@ -37,8 +41,9 @@ class BatchLocksTest {
   }
 
   @AfterEach
-  void close() {
-    fake.close();
+  void allMemoryIsGivenBack() {
+    assertEquals(0, fake.servers.drain(Duration.ofSeconds(30)).cutOff());
+    assertEquals(0, heap.account(HeapShare.REQUESTS).usedBytes());
   }
 
   /** All orders of three keys that have a locked one. */
@@ -75,6 +80,24 @@ class BatchLocksTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"Y", "L"})
+  void aShortLockEndsWhileALineBeforeItIsStuck(String key) throws IOException {
+    fake.store.locked.add(key);
+    CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS)
+        .execute(() -> fake.store.locked.remove(key));
+    assertEquals("in-transaction 200 200", statuses("?timeout=4s", "X" + key + key));
+  }
+
+  @Test
+  void moreLockedKeysThanLinesUnderWayLeaveRoomForAFreeOne() throws IOException {
+    String keys =
+        IntStream.range(0x100, 0x400).mapToObj(Character::toString).collect(Collectors.joining());
+    fake.store.locked.addAll(List.of(keys.split("")));
+    assertEquals(
+        "in-transaction ".repeat(keys.length()) + "200", statuses("?timeout=4s", keys + "a"));
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"", SHORT_WAIT})
   void thePreferenceReachesWritesInGroupsAndAlone(String header) throws IOException {
     String lines =
@@ -91,7 +114,7 @@ class BatchLocksTest {
   private String statuses(String options, String keys) throws IOException {
     String lines =
         keys.chars()
-            .mapToObj(key -> "{\"op\":\"get\",\"key\":\"%c\"}".formatted(key))
+            .mapToObj(key -> "{\"op\":\"get\",\"key\":\"\\u%04x\"}".formatted(key))
             .collect(Collectors.joining("\n"));
     return fake.client("POST /kv/default" + options, lines)
         .text()

@@ -280,7 +280,9 @@ public final class FakeStore implements KeyValueStore {
   @Override
   public List<Outcome.OfRead> readGroup(String keyspace, ReadGroup group, long deadlineNanos) {
     readGroups.add(group);
+    boolean isFirstLocked = isLocked(group.keys().getFirst());
     return group.keys().stream()
+        .takeWhile(key -> isFirstLocked || !isLocked(key))
         .map(
             key ->
                 isLocked(key)

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 public enum LockPatience {
   UNTIL_DEADLINE,
 
-  /** For the lines of a batch whose results go to different callers, who all wait for the last. */
+  /** For joined calls: every caller of a batch waits until its slowest line has ended. */
   SHORT;
 
   /** Much longer than a transaction usually holds its locks. */
@@ -15,7 +15,7 @@ public enum LockPatience {
 
   private static final ScopedValue<LockPatience> CURRENT = ScopedValue.newInstance();
 
-  /** That of the writes which the calling thread sends. */
+  /** The patience of the writes that the calling thread sends. */
   public static LockPatience current() {
     return CURRENT.orElse(UNTIL_DEADLINE);
   }
@@ -25,7 +25,7 @@ public enum LockPatience {
     return this == current() ? work.get() : ScopedValue.where(CURRENT, this).call(work::get);
   }
 
-  /** When a request stops waiting for a lock, if it began to wait at the first time. */
+  /** The time at which a request gives up a lock that it has met at {@code sinceNanos}. */
   public long waitsUntil(long sinceNanos, long deadlineNanos) {
     long shortEnd = sinceNanos + SHORT_NANOS;
     return this == SHORT && shortEnd - deadlineNanos < 0 ? shortEnd : deadlineNanos;

@@ -31,11 +31,11 @@ public record ReadGroup(List<byte[]> keys, int bytesMax) {
 
   /**
    * Ends before a key of another shard, before a value that doesn't fit, and at the deadline. A
-   * locked key gets its refusal, and so do later reads of that key: the caller repeats the first
-   * read, which could otherwise see a newer value than they.
+   * locked key is refused, also in each later read of the group. The caller repeats the first read
+   * of that key, and might otherwise get a newer value for it than for the later one.
    *
-   * <p>If the first key is free, the group ends before a locked one. Nodes before 0.7.0 wait for a
-   * lock only if the first outcome names it.
+   * <p>If the first key is free, the group ends before a locked key. A node before 0.7.0 repeats a
+   * group that begins with such a refusal, but would pass on a later one without waiting.
    */
   List<Outcome.OfRead> read(Function<byte[], ShardRead> engine, BooleanSupplier isOverdue) {
     List<Outcome.OfRead> outcomes = new ArrayList<>(keys.size());

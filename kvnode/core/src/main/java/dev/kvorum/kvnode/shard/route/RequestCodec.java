@@ -27,13 +27,14 @@ import java.util.stream.Stream;
 final class RequestCodec {
 
   private static final byte VERSION = (byte) PeerRequestKind.FORWARDED.code();
+  private static final byte WRITE = 1;
   private static final byte CHANGES = 6;
   private static final byte PROJECTED_SCAN = 7;
   private static final byte READS = 9;
   private static final byte SCAN_GROUP = 10;
   private static final byte ALL_CHANGES = 11;
   private static final byte FIND_RECORD = 12;
-  private static final byte IMPATIENT_WRITE = 13;
+  private static final byte WRITE_WITH_SHORT_WAIT = 13;
 
   private RequestCodec() {}
 
@@ -88,10 +89,10 @@ final class RequestCodec {
     long shard = in.getLong();
     int remaining = in.getInt();
     return switch (kind) {
-      case 1, IMPATIENT_WRITE -> {
+      case WRITE, WRITE_WITH_SHORT_WAIT -> {
         PendingWrite.DiskSpace diskSpace =
             WireBuffer.flag(in) ? PendingWrite.DiskSpace.USED : PendingWrite.DiskSpace.FREED;
-        LockPatience patience = kind == 1 ? LockPatience.UNTIL_DEADLINE : LockPatience.SHORT;
+        LockPatience patience = kind == WRITE ? LockPatience.UNTIL_DEADLINE : LockPatience.SHORT;
         yield new Write(shard, remaining, diskSpace, patience, WireBuffer.bytes(in));
       }
       case 2 -> new Read(shard, remaining, WireBuffer.consistency(in), WireBuffer.bytes(in));
@@ -132,7 +133,7 @@ final class RequestCodec {
 
   private static int kind(ForwardedRequest request) {
     return switch (request) {
-      case Write write -> write.patience() == LockPatience.SHORT ? IMPATIENT_WRITE : 1;
+      case Write write -> write.patience() == LockPatience.SHORT ? WRITE_WITH_SHORT_WAIT : WRITE;
       case Read _ -> 2;
       case Reads _ -> READS;
       case Scan scan when scan.shards().size() > 1 -> SCAN_GROUP;

@@ -153,7 +153,11 @@ public final class Router implements KeyValueStore {
     Iterator<Outcome.OfWrite> others =
         leftOut.isEmpty()
             ? Collections.emptyIterator()
-            : sendGroup(keyspace, new WriteGroup(leftOut, group.writer()), deadlineNanos)
+            : request
+                .patience()
+                .during(
+                    () ->
+                        sendGroup(keyspace, new WriteGroup(leftOut, group.writer()), deadlineNanos))
                 .iterator();
     List<Outcome.OfWrite> outcomes = new ArrayList<>(writes.size());
     for (Outcome each : writes) {

@@ -197,7 +197,14 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
     waitsForLocks = false;
   }
 
-  /** Holds until an answer is lost. Giving up at a lock would then leave the outcome unknown. */
+  LockPatience patience() {
+    return patience;
+  }
+
+  /**
+   * Once an answer is lost, the write waits until its deadline anyway. Giving up at a lock would
+   * then leave its outcome unknown.
+   */
   void setPatience(LockPatience chosen) {
     patience = chosen;
   }

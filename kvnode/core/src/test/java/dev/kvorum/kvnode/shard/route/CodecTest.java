@@ -209,7 +209,7 @@ class CodecTest {
                         2, 9, new ReadGroup(List.of(bytes("a"), bytes("bc")), 1000)))),
             bytes -> RequestCodec.encode(RequestCodec.decode(bytes))),
         new Kind(
-            "impatient-write-request",
+            "short-wait-write-request",
             List.of(
                 RequestCodec.encode(
                     new ForwardedRequest.Write(

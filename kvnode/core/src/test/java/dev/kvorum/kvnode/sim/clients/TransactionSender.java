@@ -64,7 +64,7 @@ record TransactionSender(SimContext context, List<SimNode> nodes, SplittableRand
         end);
   }
 
-  /** Some plain writes are lines of a joined batch. The deadline decides, so no number is drawn. */
+  /** Half of the plain writes wait as joined calls do. The bits of the deadline serve as a coin. */
   private static LockPatience patienceFor(Command command, long deadlineNanos) {
     return command instanceof Command.Write && Long.bitCount(deadlineNanos) % 2 == 0
         ? LockPatience.SHORT

@@ -71,6 +71,7 @@ final class AtomicBatches {
     Optional<RequestId> requestId = RequestIds.of(queryParameters, request.headers());
     Duration timeout = RequestOptions.timeout(queryParameters, limits);
     LineFormat format = LineFormat.of(queryParameters);
+    var rights = new BatchRights(caller, keyspace); // before the body, which may arrive slowly
     long readUntil = System.nanoTime() + WaitBudget.restNanos(timeout);
     try (var read =
         BodyReader.readValue(request, HttpLimits.ATOMIC_BATCH_BYTES_MAX, bodies, readUntil)) {
@@ -79,9 +80,11 @@ final class AtomicBatches {
       if (lines.isEmpty()) {
         return lines(List.of(), new Outcome.Committed(List.of()), format, () -> {});
       }
+      rights.renew();
       for (int i = 0; i < lines.size(); i++) {
-        if (lines.get(i).isRefused(caller, keyspace)) {
-          throw body.refusal(ProblemType.FORBIDDEN, i, caller.forbidden("").detail());
+        if (rights.permitted(lines.get(i)) instanceof BatchLine.Refused refused) {
+          Problem problem = refused.response().problem().orElseThrow();
+          throw body.refusal(problem.type(), i, problem.detail());
         }
       }
       Transaction transaction = transaction(lines, requestId, body);

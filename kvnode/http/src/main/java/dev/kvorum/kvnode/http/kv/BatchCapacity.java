@@ -101,6 +101,13 @@ final class BatchCapacity {
     }
   }
 
+  /** As {@link LineAdmission#tryBegin}, for a single line. */
+  boolean tryBegin(int answerBytes) {
+    try (var admission = new LineAdmission(1)) {
+      return admission.tryBegin(answerBytes);
+    }
+  }
+
   /**
    * Returns the first responses that fit into the group's memory, and gives back the rest of that.
    * Each takes its part until it is {@link #written}.

@@ -12,8 +12,10 @@ final class BatchGroup {
     SINGLE,
     /** As one entry of the log; they have different keys. */
     WRITES,
-    /** With one read index. */
-    READS
+    /** With one read index, and without waiting for locks. */
+    READS,
+    /** One read that has met a lock, and waits until its key is free. */
+    LOCKED_READ
   }
 
   /** So that a group is no larger than a single value may be. */

@@ -27,15 +27,11 @@ record BatchOperations(
     LockPatience patience,
     ServerRequest request) {
 
-  /** The response to a line whose key is locked. */
+  /** The response to each line whose key is locked. */
   static final HttpResponse.Whole LOCKED = OutcomeResponses.of(new Outcome.Locked());
 
-  /**
-   * Returns what a single request would be answered; throws nothing.
-   *
-   * @param locksUntilNanos when a read stops waiting for a lock
-   */
-  HttpResponse.Whole answer(BatchLine line, long locksUntilNanos, long deadlineNanos) {
+  /** Returns what a single request would be answered; throws nothing. */
+  HttpResponse.Whole answer(BatchLine line, long deadlineNanos) {
     try {
       return switch (line) {
         case BatchLine.Write(var command, var preconditions) ->
@@ -50,8 +46,7 @@ record BatchOperations(
                                 deadlineNanos)),
                 command,
                 preconditions);
-        case BatchLine.Get _, BatchLine.Check _ ->
-            response(line, read(line.key(), locksUntilNanos, deadlineNanos));
+        case BatchLine.Get _, BatchLine.Check _ -> response(line, read(line.key(), deadlineNanos));
         case BatchLine.Refused refused -> refused.response();
       };
     } catch (RuntimeException | Error e) {
@@ -59,19 +54,24 @@ record BatchOperations(
     }
   }
 
-  /** A group of reads waits for no lock, so it finds out whether the short wait is needed. */
-  private Outcome.OfRead read(byte[] key, long locksUntilNanos, long deadlineNanos) {
-    if (locksUntilNanos - deadlineNanos >= 0
-        || store.isLeaderless(keyspace)
-        || readGroupOf(key).isEmpty()) {
-      return store.read(keyspace, key, Consistency.LINEARIZABLE, deadlineNanos);
+  /** A read that may wait only briefly goes as a group of one key, which waits for no lock. */
+  private Outcome.OfRead read(byte[] key, long deadlineNanos) {
+    return patience == LockPatience.SHORT
+            && !store.isLeaderless(keyspace)
+            && readGroupOf(key).isPresent()
+        ? store.readGroup(keyspace, ReadGroup.of(key), deadlineNanos).getFirst()
+        : store.read(keyspace, key, Consistency.LINEARIZABLE, deadlineNanos);
+  }
+
+  /** As {@link #answer}, for a read that has met a lock. If its time runs out, the lock is why. */
+  HttpResponse.Whole answerWhenFree(BatchLine read, long untilNanos) {
+    try {
+      Outcome.OfRead outcome =
+          store.read(keyspace, read.key(), Consistency.LINEARIZABLE, untilNanos);
+      return outcome instanceof Outcome.NoLeader ? LOCKED : response(read, outcome);
+    } catch (RuntimeException | Error e) {
+      return failure(read, e);
     }
-    Outcome.OfRead atOnce = store.readGroup(keyspace, ReadGroup.of(key), deadlineNanos).getFirst();
-    if (!(atOnce instanceof Outcome.Locked) || System.nanoTime() - locksUntilNanos >= 0) {
-      return atOnce;
-    }
-    Outcome.OfRead later = store.read(keyspace, key, Consistency.LINEARIZABLE, locksUntilNanos);
-    return later instanceof Outcome.Refusal ? atOnce : later;
   }
 
   /** The group of a key, as {@link KeyValueStore#groupOf}. */
@@ -83,20 +83,13 @@ record BatchOperations(
     return store.readGroupOf(keyspace, key);
   }
 
-  /**
-   * As {@link #answer}, but a group of reads waits for no lock, and its last lines may get no
-   * response.
-   */
+  /** As {@link #answer}. Of reads, the last ones may get no response. */
   List<HttpResponse.Whole> answers(BatchGroup group, long deadlineNanos) {
     List<BatchLine> lines = group.lines();
     try {
       return switch (group.kind()) {
-        case SINGLE ->
-            List.of(
-                answer(
-                    lines.getFirst(),
-                    patience.waitsUntil(System.nanoTime(), deadlineNanos),
-                    deadlineNanos));
+        case SINGLE -> List.of(answer(lines.getFirst(), deadlineNanos));
+        case LOCKED_READ -> List.of(answerWhenFree(lines.getFirst(), deadlineNanos));
         case WRITES ->
             write(lines.stream().map(BatchLine.Write.class::cast).toList(), deadlineNanos);
         case READS -> read(lines, group.answerBytesMax(), deadlineNanos);

@@ -81,6 +81,11 @@ final class BatchOrder {
     ready.clear(line);
   }
 
+  /** Whether all earlier lines of its key have ended. */
+  boolean isUnblocked(int line) {
+    return unblocked.get(line);
+  }
+
   boolean hasBegun(int line) {
     return begun.get(line);
   }

@@ -25,7 +25,7 @@ final class BatchRights {
   /** Empty once the credential is refused. */
   private Optional<Caller> caller;
 
-  /** All lines share it, as it names all the caller's rights. */
+  /** The response to every line that lacks its right. */
   private Optional<HttpResponse.Whole> forbidden = Optional.empty();
 
   private long renewedNanos = System.nanoTime();
@@ -41,6 +41,7 @@ final class BatchRights {
     if (now - renewedNanos >= RENEW_AFTER_NANOS) {
       renewedNanos = now;
       caller = caller.flatMap(Caller::renewed);
+      forbidden = Optional.empty();
     }
   }
 

@@ -16,15 +16,17 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Carries out the lines of one batch, up to {@link #UNDER_WAY_MAX} at a time, and writes their
@@ -32,8 +34,7 @@ import java.util.concurrent.TimeUnit;
  * everything else happens on the thread of the request. While the client doesn't take the answer,
  * no further line begins.
  *
- * <p>A read that meets a lock is put off until its answer is due. While it waits it takes nothing
- * that the other lines need, so they are carried out meanwhile.
+ * <p>A read that meets a lock leaves its group, and waits on a thread of its own.
  */
 public final class BatchRun {
 
@@ -48,6 +49,12 @@ public final class BatchRun {
 
   /** Once the values are so large that a group holds fewer, each get goes alone. */
   private static final int GROUPED_READS_MIN = 4;
+
+  /** So many reads may wait for locks at once. The other half is left to free keys. */
+  private static final int LOCKED_UNDER_WAY_MAX = UNDER_WAY_MAX / 2;
+
+  /** Such a read may wait for long, so it reserves little. A larger value is read again. */
+  private static final int LOCKED_ANSWER_BYTES_MAX = 8 << 10;
 
   /** Answers are sent at least this often while there are any. */
   private static final long FLUSH_NANOS = Duration.ofMillis(100).toNanos();
@@ -80,10 +87,13 @@ public final class BatchRun {
 
   /**
    * @param postponed reads that have got no answer, and begin again
-   * @param locked reads that have met a lock, each with the end of its time
+   * @param locked as {@link BatchRun#locked}
    */
   private record GroupEnd(
-      List<Ended> answered, List<Integer> postponed, Map<Integer, Long> locked) {}
+      BatchGroup.Kind kind,
+      List<Ended> answered,
+      List<Integer> postponed,
+      Map<Integer, Long> locked) {}
 
   private final List<BatchLine> lines;
   private final BatchRights rights;
@@ -98,11 +108,14 @@ public final class BatchRun {
   /** The answers of lines that have ended, until they are written. */
   private final Ended[] answers;
 
-  /** The reads that have met a lock and are put off, each with the end of its time. */
-  private final Map<Integer, Long> locked = new HashMap<>();
+  /** The reads that have met a lock and have no thread yet, each with the time when it gives up. */
+  private final SortedMap<Integer, Long> locked = new TreeMap<>();
 
-  private final long begunNanos = System.nanoTime();
   private int underWay;
+
+  /** Those of the lines under way that wait for a lock. */
+  private int waitingForLocks;
+
   private boolean isGrouping;
   private BatchGroup.Kind reads = BatchGroup.Kind.READS;
 
@@ -140,8 +153,8 @@ public final class BatchRun {
         var responses = new BatchResponses(out, format);
         while (due < answers.length) {
           rights.renew();
-          resumeLockedRead(threads);
           beginLines(threads);
+          beginLockedReads(threads);
           awaitDue(responses);
           writeAnswers(responses, metrics);
           if (due < answers.length) {
@@ -155,21 +168,8 @@ public final class BatchRun {
     }
   }
 
-  private void resumeLockedRead(Executor threads) {
-    if (!locked.containsKey(due)) {
-      return;
-    }
-    long ownDeadlineNanos = Objects.requireNonNull(locked.remove(due));
-    if (isOver()) {
-      end(answered(due, BatchOperations.LOCKED));
-    } else {
-      underWay++;
-      beginDue(rights.permitted(lines.get(due)), ownDeadlineNanos, threads);
-    }
-  }
-
   private void beginLines(Executor threads) {
-    if ((isGrouping && underWay > GROUPED_REFILL) || isOver()) {
+    if ((isGrouping && underWay - waitingForLocks > GROUPED_REFILL) || isOver()) {
       return;
     }
     List<BatchGroup> groups;
@@ -182,8 +182,45 @@ public final class BatchRun {
     for (BatchGroup group : groups) {
       isGrouping |= group.kind() != BatchGroup.Kind.SINGLE;
       Executor thread = group.lines().size() == lines.size() ? Runnable::run : threads;
-      thread.execute(() -> ended.add(carryOut(group)));
+      thread.execute(() -> ended.add(carryOut(group, lineDeadlineNanos())));
     }
+  }
+
+  private void beginLockedReads(Executor threads) {
+    for (var reads = locked.entrySet().iterator(); reads.hasNext(); ) {
+      Map.Entry<Integer, Long> read = reads.next();
+      int line = read.getKey();
+      if (line == due || order.isUnblocked(line)) {
+        if (!tryBeginLockedRead(line, read.getValue(), threads)) {
+          return;
+        }
+        reads.remove();
+      }
+    }
+  }
+
+  /** Always begins the due line. */
+  private boolean tryBeginLockedRead(int line, long untilNanos, Executor threads) {
+    BatchLine read = rights.permitted(lines.get(line));
+    if (read instanceof BatchLine.Refused refused) {
+      end(answered(line, refused.response()));
+    } else if (System.nanoTime() - untilNanos >= 0) {
+      end(answered(line, BatchOperations.LOCKED));
+    } else if (waitingForLocks < LOCKED_UNDER_WAY_MAX
+        && underWay < UNDER_WAY_MAX
+        && capacity.tryBegin(LOCKED_ANSWER_BYTES_MAX)) {
+      var group = new BatchGroup(BatchGroup.Kind.LOCKED_READ, LOCKED_ANSWER_BYTES_MAX);
+      group.add(line, read);
+      underWay++;
+      waitingForLocks++;
+      threads.execute(() -> ended.add(carryOut(group, untilNanos)));
+    } else if (line == due) {
+      underWay++;
+      beginDue(read, () -> operations.answerWhenFree(read, untilNanos), threads);
+    } else {
+      return false;
+    }
+    return true;
   }
 
   /** Puts the ready lines into groups. The due line begins at once if it finds no room there. */
@@ -201,7 +238,7 @@ public final class BatchRun {
       }
       begin(line);
       if (group.isEmpty()) {
-        beginDue(operation, deadlines.batchNanos(), threads);
+        beginDue(operation, () -> operations.answer(operation, lineDeadlineNanos()), threads);
       } else if (group.get().kind() == BatchGroup.Kind.READS) {
         addRepeatedReads(line, group.get(), groups);
       }
@@ -220,7 +257,7 @@ public final class BatchRun {
         next.isPresent();
         next = order.successor(next.getAsInt())) {
       int line = next.getAsInt();
-      if (underWay == UNDER_WAY_MAX
+      if (underWay >= UNDER_WAY_MAX
           || line - first >= UNDER_WAY_MAX
           || !lines.get(line).isRead()
           || !groups.tryJoin(group, line, lines.get(line))) {
@@ -230,48 +267,43 @@ public final class BatchRun {
     }
   }
 
-  private GroupEnd carryOut(BatchGroup group) {
-    long deadlineNanos = lineDeadlineNanos();
+  private GroupEnd carryOut(BatchGroup group, long deadlineNanos) {
     List<HttpResponse.Whole> responses =
         capacity.end(group, operations.answers(group, deadlineNanos));
     List<Integer> numbers = group.numbers();
     List<Ended> answered = new ArrayList<>(numbers.size());
     Map<Integer, Long> metLock = new HashMap<>();
+    boolean hasWaited = group.kind() == BatchGroup.Kind.LOCKED_READ;
     try (RequestUsage.Lines counted = usage.lines()) {
       for (int i = 0; i < responses.size(); i++) {
         BatchLine line = group.lines().get(i);
         HttpResponse.Whole response = responses.get(i);
         int earlyBytes = capacity.reservedBytes(group, response);
-        if (line.isRead() && response.equals(BatchOperations.LOCKED)) {
+        if (line.isRead() && !hasWaited && response.equals(BatchOperations.LOCKED)) {
           capacity.written(earlyBytes);
-          metLock.put(numbers.get(i), deadlineNanos);
+          metLock.put(
+              numbers.get(i), operations.patience().waitsUntil(System.nanoTime(), deadlineNanos));
         } else {
           counted.add(line.kind(), line.key(), line.valueBytes(), response);
           answered.add(new Ended(numbers.get(i), response, earlyBytes, () -> {}));
         }
       }
     }
-    return new GroupEnd(answered, numbers.subList(responses.size(), numbers.size()), metLock);
+    return new GroupEnd(
+        group.kind(), answered, numbers.subList(responses.size(), numbers.size()), metLock);
   }
 
-  /**
-   * Begins the due line without a share of the capacity, so that each batch gets on.
-   *
-   * @param ownDeadlineNanos the line waits no longer for a lock
-   */
-  private void beginDue(BatchLine operation, long ownDeadlineNanos, Executor threads) {
+  /** Begins the due line without a share of the capacity, so that each batch gets on. */
+  private void beginDue(
+      BatchLine operation, Supplier<HttpResponse.Whole> answer, Executor threads) {
     int line = due;
-    long locksUntilNanos = operations.patience().waitsUntil(begunNanos, ownDeadlineNanos);
     threads.execute(
         () -> {
           HttpResponse.Whole response =
-              capacity.answerDue(
-                  operation,
-                  () -> operations.answer(operation, locksUntilNanos, lineDeadlineNanos()),
-                  deadlines.batchNanos());
+              capacity.answerDue(operation, answer, deadlines.batchNanos());
           count(operation, response);
-          var answer = new Ended(line, response, 0, () -> capacity.dueWritten(operation, response));
-          ended.add(new GroupEnd(List.of(answer), List.of(), Map.of()));
+          var end = new Ended(line, response, 0, () -> capacity.dueWritten(operation, response));
+          ended.add(new GroupEnd(BatchGroup.Kind.SINGLE, List.of(end), List.of(), Map.of()));
         });
   }
 
@@ -282,6 +314,7 @@ public final class BatchRun {
 
   private void end(GroupEnd group) {
     underWay -= group.answered().size() + group.postponed().size() + group.locked().size();
+    waitingForLocks -= group.kind() == BatchGroup.Kind.LOCKED_READ ? 1 : 0;
     locked.putAll(group.locked());
     group.answered().forEach(this::end);
     group.postponed().forEach(order::postpone);
@@ -314,7 +347,7 @@ public final class BatchRun {
   /** Waits until some line has ended, unless the due one has its answer or gets none. */
   private void awaitDue(BatchResponses responses) throws IOException {
     try {
-      while (answers[due] == null && underWay > 0 && !isTooLate(due) && !locked.containsKey(due)) {
+      while (answers[due] == null && underWay > 0 && !isTooLate(due)) {
         GroupEnd first = ended.poll(FLUSH_NANOS, TimeUnit.NANOSECONDS);
         if (first == null) {
           flush(responses);

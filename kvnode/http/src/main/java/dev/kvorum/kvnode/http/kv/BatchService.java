@@ -98,6 +98,7 @@ final class BatchService {
     if (refusal.isPresent()) {
       return OutcomeResponses.of(refusal.get());
     }
+    var rights = new BatchRights(caller, keyspace); // before the body, which may arrive slowly
     long readUntil = System.nanoTime() + WaitBudget.restNanos(timeout);
     if (!awaitRoomForLines(request, readUntil)) {
       return Problems.busy(Limit.REQUEST_MEMORY);
@@ -117,7 +118,6 @@ final class BatchService {
                 ? LockPatience.SHORT
                 : LockPatience.UNTIL_DEADLINE;
         var operations = new BatchOperations(store, keyspace, writer, patience, request);
-        var rights = new BatchRights(caller, keyspace);
         // The run orders the lines when the body is garbage: that takes as much memory for a
         // moment.
         return new HttpResponse.Streamed(

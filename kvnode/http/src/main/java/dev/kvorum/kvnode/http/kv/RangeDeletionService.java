@@ -83,7 +83,7 @@ final class RangeDeletionService {
       return Problems.busy(Limit.REQUEST_MEMORY);
     }
     try {
-      // A refused page ends the deletion with a cursor, whose request then gets the real refusal.
+      // Any refusal of a page ends the deletion, with a cursor if it has deleted keys.
       RangeDeletion.Pages pages =
           (name, page, until) ->
               caller.mayStillDelete(name, parameters.rest())
@@ -97,7 +97,12 @@ final class RangeDeletionService {
                   Thread.ofVirtual().name("kvorum-range-deletion").start(Requester.inherit(task)),
               Clock.SYSTEM,
               hasRoom ? PAGE_ROWS_MAX : SHORT_PAGE_ROWS_MAX);
-      return response(keyspace, deletion.run(keyspace, parameters.rest(), deadlineNanos));
+      RangeDeletion.Result result = deletion.run(keyspace, parameters.rest(), deadlineNanos);
+      return result instanceof RangeDeletion.Refused
+              && !caller.mayStillDelete(keyspace, parameters.rest())
+          ? Problems.answer(
+              ProblemType.FORBIDDEN, "The credential or its right has ended during the request.")
+          : response(keyspace, result);
     } catch (RuntimeException | Error e) {
       throw new UnknownOutcomeException(e);
     } finally {

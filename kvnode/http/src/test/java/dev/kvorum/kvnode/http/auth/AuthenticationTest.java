@@ -346,6 +346,26 @@ class AuthenticationTest {
         batch.text().lines().map(line -> line.split(",")[0]).toList());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "?atomic=true"})
+  void aBatchWhoseBodyArrivesAfterTheRevocationIsNotExecuted(String query) throws IOException {
+    String line = "{\"key\":\"orders/1\",\"value\":\"x\"}";
+    try (var connection = servers.ports.connect()) {
+      String head =
+          "POST /kv/default%s HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: %d%s\r\n\r\n";
+      connection.send(
+          RawConnection.latin1(head.formatted(query, line.length(), ClosedServers.bearer(token))));
+      assertEquals("HTTP/1.1 100 Continue", connection.line());
+      while (!connection.line().isEmpty()) {}
+      takeAway("token");
+      LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
+      connection.send(RawConnection.latin1(line));
+      String answer = connection.read().text();
+      assertTrue(answer.contains("\"status\":401"), answer);
+      assertTrue(servers.ports.store.rows.isEmpty());
+    }
+  }
+
   private void takeAway(String taken) {
     servers.change(
         revision ->

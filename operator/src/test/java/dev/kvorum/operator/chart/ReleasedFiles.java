@@ -13,6 +13,9 @@ public record ReleasedFiles(String commit) {
   /** 0.2.0, whose chart and samples had a CronJob of their own. */
   public static final ReleasedFiles SECOND = new ReleasedFiles("1c60a9d5");
 
+  /** 0.5.0, the last release whose CRDs accept values that the operator can't read. */
+  public static final ReleasedFiles FIFTH = new ReleasedFiles("5ad8f53f");
+
   public static final ReleasedFiles LAST = new ReleasedFiles("a8b12581");
 
   /** Writes {@code helm} and {@code manifests} into the folder, and returns it. */

@@ -84,11 +84,11 @@ class ExtremeValuesLiveTest {
 
   /** The other test has given the operator all values that the current CRDs accept. */
   @Test
-  void withTheCrdsOfTheLastRelease(LiveCluster healthy, K3s.Server server, @TempDir Path folder)
+  void withTheLaxerCrdsOfAnEarlierRelease(LiveCluster healthy, K3s.Server server, @TempDir Path folder)
       throws Exception {
     List<ExtremeValue> refusedNow =
         cases.stream().filter(each -> RawResource.refusal(healthy, each).isPresent()).toList();
-    ReleasedCrds.install(server, healthy, ReleasedFiles.LAST.extract(folder));
+    ReleasedCrds.install(server, healthy, ReleasedFiles.FIFTH.extract(folder));
     tryAll(healthy, refusedNow);
     // The API server accepts a StatefulSet with volumes of no size, but creates none of them.
     accepted.removeIf(each -> each.toString().equals("KVCluster spec.storage.size = \"0\""));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * Resources in use get a value that only the CRDs of 0.5.0 accept, and are corrected or deleted.
  */
 @ExtendWith(K3s.class)
-@Isolated("other clusters would go by the CRDs of the last release")
+@Isolated("other clusters would go by the CRDs of 0.5.0")
 class InvalidSpecLiveTest {
 
   private static final String HUGE_LIMIT = "limits: {requestsPerSecond: 10000000000}";
@@ -37,7 +37,7 @@ class InvalidSpecLiveTest {
   void installReleasedCrds(LiveCluster given, K3s.Server server, @TempDir Path folder)
       throws Exception {
     cluster = given;
-    ReleasedCrds.install(server, cluster, ReleasedFiles.LAST.extract(folder));
+    ReleasedCrds.install(server, cluster, ReleasedFiles.FIFTH.extract(folder));
   }
 
   @AfterEach

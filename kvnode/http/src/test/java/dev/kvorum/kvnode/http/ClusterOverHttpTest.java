@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.meta.MemberCommand.AddLearner;
 import dev.kvorum.kvnode.meta.MemberCommand.Promote;
 import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeJoined;
+import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.OperationCommand.WantShards;
 import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.meta.StepCompleted;
@@ -28,6 +29,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -341,6 +344,26 @@ class ClusterOverHttpTest {
     answered(200, servers.admin("POST /admin/nodes/4/drain"));
     assertEquals("{\"removed\":\"55\"}\n", answered(200, servers.admin("DELETE /admin/nodes/4")));
     assertEquals(List.of(55L), cluster.state().removedNodes());
+    assertEquals(List.of(55L), cluster.askedToConfirm, "it learns first that it is empty");
+  }
+
+  /** The nodes are connected, and the coordinator sees one more of them each time. */
+  @Test
+  void aNewKeyspaceWaitsForNodesThatTheCoordinatorHasNotPolledYet() throws IOException {
+    var polled = new AtomicInteger();
+    cluster.clusterView =
+        () -> {
+          Map<Long, NodeSeen> seen =
+              cluster.state().nodes().stream()
+                  .limit(polled.incrementAndGet())
+                  .collect(Collectors.toMap(NodeInfo::id, _ -> new NodeSeen(true, 0)));
+          return Optional.of(
+              new ObservedCluster(
+                  List.of(), seen, Map.of(), Map.of(), List.of(), List.of(), List.of()));
+        };
+    answered(200, servers.admin("POST /admin/upgrade"));
+    polled.set(0);
+    answered(201, servers.admin("PUT /admin/keyspaces/first", "{}"));
   }
 
   @Test

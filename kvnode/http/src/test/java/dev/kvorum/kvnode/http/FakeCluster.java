@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -66,6 +67,9 @@ public final class FakeCluster {
 
   /** The nodes that confirm no state. */
   public volatile List<NodeInfo> silent = List.of();
+
+  /** The nodes that were asked to confirm a state while they were still members. */
+  final List<Long> askedToConfirm = new CopyOnWriteArrayList<>();
 
   /** If set, the outcome of the next commands, which then change nothing. */
   volatile Optional<Outcome.OfWrite> forcedOutcome = Optional.empty();
@@ -98,7 +102,7 @@ public final class FakeCluster {
               () -> clusterView.get(),
               (_, _) -> judged,
               levels,
-              (_, _) -> silent,
+              (_, asked) -> confirm(asked),
               backups,
               new OutageRequests(
                   map,
@@ -136,6 +140,14 @@ public final class FakeCluster {
           },
           () -> isDateChecked,
           Optional.empty());
+
+  private List<NodeInfo> confirm(List<NodeInfo> asked) {
+    asked.stream()
+        .map(NodeInfo::id)
+        .filter(id -> state().node(id).isPresent())
+        .forEach(askedToConfirm::add);
+    return silent;
+  }
 
   /** Completes a move, as the balancer and the shard would. */
   public void carryOut(Move move, OperationImpact operationImpact) {

@@ -122,7 +122,8 @@ class DiskCopyProcessTest {
     putBack(snapshot, 2);
     cluster.start(1);
     cluster.revive(2);
-    ProcessCluster.await("the copy has outvoted the write", () -> get(1, "k") == 404);
+    ProcessCluster.await(
+        "the copy has outvoted the write", () -> cluster.isReady(1) && get(1, "k") == 404);
     put(1, "k", "of the second history");
 
     cluster.resume(0);

@@ -30,6 +30,11 @@ public record Endpoints(List<Endpoint> all, Duration timeout) {
       return failures.stream().filter(ConnectFailedException::isOfTls).findFirst();
     }
 
+    /** The first failure at an endpoint that has not accepted the connection in time. */
+    public Optional<ConnectFailedException> late() {
+      return failures.stream().filter(ConnectFailedException::isLate).findFirst();
+    }
+
     /** Returns false if all endpoints were left out, as they have asked the call to wait. */
     public boolean wasAnyTried() {
       return !failures.isEmpty();

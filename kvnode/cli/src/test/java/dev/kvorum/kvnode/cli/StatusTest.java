@@ -12,9 +12,14 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class StatusTest {
 
@@ -74,6 +79,23 @@ class StatusTest {
         assertEquals(0, typed.run("status"));
         assertEquals(status == 500, typed.out().contains("warnings are unknown"), typed.out());
       }
+    }
+  }
+
+  /** Linux lets a connection wait while the backlog of its port is full. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aNodeWithAFullPortIsNotCalledStopped() throws IOException {
+    try (FakeKvServer node = new FakeKvServer();
+        var full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        var _ = new Socket(full.getInetAddress(), full.getLocalPort());
+        var _ = new Socket(full.getInetAddress(), full.getLocalPort())) {
+      node.alwaysAnswer(200, document());
+      String url = "http://127.0.0.1:" + full.getLocalPort();
+      Typed typed = new Typed();
+      typed.run("status", "--json", "--admin", node.url() + "," + url);
+      JsonNode json = new ObjectMapper().readTree(typed.out());
+      assertEquals("no connection in time", json.at("/silent").get(url).asText());
     }
   }
 

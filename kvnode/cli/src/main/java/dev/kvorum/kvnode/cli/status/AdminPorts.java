@@ -46,7 +46,12 @@ public record AdminPorts(List<Endpoint> all, Duration timeout) {
   private static String why(Failure failure) {
     return switch (failure) {
       case Failure.Unreachable nobody ->
-          nobody.cause().ofTls().map(ConnectFailedException::reason).orElse("not running");
+          nobody
+              .cause()
+              .ofTls()
+              .or(nobody.cause()::late)
+              .map(ConnectFailedException::reason)
+              .orElse("not running");
       case Failure.Lost lost ->
           lost.cause() instanceof NoResponseException none
               ? none.kind().description()

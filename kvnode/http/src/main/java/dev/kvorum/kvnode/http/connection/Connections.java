@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.TimeAway;
 import dev.kvorum.kvnode.shard.route.CarrierThreads;
+import dev.kvorum.kvnode.system.ShortageWarning;
 import io.helidon.common.buffers.BufferData;
 import io.helidon.common.socket.HelidonSocket;
 import io.helidon.webserver.ConnectionContext;
@@ -42,6 +43,7 @@ public final class Connections implements ServerConnectionSelector {
   private final HttpLimits.Timeouts timeouts;
   private final Function<HelidonSocket, ClientSocket> sockets;
   private final ClientStallTimer.WaitLimits waitLimits;
+  private final ShortageWarning fullWarning = new ShortageWarning();
   private final AcceptQueue acceptQueue = new AcceptQueue();
   private final Set<TrackedConnection> open = ConcurrentHashMap.newKeySet();
   private final AtomicInteger inFlight = new AtomicInteger();
@@ -90,6 +92,11 @@ public final class Connections implements ServerConnectionSelector {
   public ServerConnection connection(ConnectionContext context) {
     long arrivalNanos = acceptQueue.accept(System.nanoTime());
     ConnectionMemory.Place place = memory.take(timeouts.stalledClient());
+    if (place.kind() != ConnectionMemory.Kind.LASTING) {
+      fullWarning.log(
+          "port %d is full with %d connections, so new ones are closed after one response: look for a client that leaks connections"
+              .formatted(context.localPeer().port(), open.size()));
+    }
     if (!memory.hasSparePlace()) {
       acceptQueue.filled(System.nanoTime());
     }
@@ -145,16 +152,22 @@ public final class Connections implements ServerConnectionSelector {
   }
 
   /**
-   * Cuts off the slow clients in spare places while none is free. A connection that waits for one
-   * can't do that itself: it may not even be accepted yet.
+   * Cuts off the slow and the silent clients in spare places while none is free. A connection that
+   * waits for one can't do that itself: it may not even be accepted yet.
    */
   public void freeSparePlaces() {
     if (memory.hasSparePlace()) {
       acceptQueue.hasRoom();
     } else {
-      open.stream()
-          .filter(connection -> !connection.isLasting() && !connection.idle())
-          .forEach(TrackedConnection::cutOffIfSlow);
+      open.stream().filter(connection -> !connection.isLasting()).forEach(Connections::endIfSlow);
+    }
+  }
+
+  private static void endIfSlow(TrackedConnection connection) {
+    if (connection.idle()) {
+      connection.closeIfSilent();
+    } else {
+      var _ = connection.cutOffIfSlow();
     }
   }
 

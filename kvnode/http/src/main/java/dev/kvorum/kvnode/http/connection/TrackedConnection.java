@@ -49,6 +49,8 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
 
   private static final ScopedValue<TrackedConnection> CURRENT = ScopedValue.newInstance();
 
+  private static final int SILENT_CHECKS_MAX = 3;
+
   /** No keyspace has a longer name, but a path may. */
   private static final int KEYSPACE_CHARS_MAX = 64;
 
@@ -66,6 +68,9 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
 
   private final Requester withoutTenant = new Requester(Requester.NODE.tenant(), this);
   private volatile boolean isCutOff;
+
+  /** For the thread that calls {@link #closeIfSilent}. */
+  private int silentChecks;
 
   /** How much the connection had sent at its last rest; for the connection's thread. */
   private long restedAtBytes;
@@ -319,6 +324,18 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
     boolean stalled = !wait.wasIdle();
     http.close(true);
     return stalled;
+  }
+
+  /**
+   * Closes a connection that has sent no request in several checks. A handshake of TLS may take
+   * longer on a busy node, so such a connection keeps its time.
+   */
+  void closeIfSilent() {
+    if (socket instanceof ClientSocket.Plain
+        && ++silentChecks >= SILENT_CHECKS_MAX
+        && state.compareAndSet(State.IDLE, State.CLOSED)) {
+      http.close(true);
+    }
   }
 
   @Override

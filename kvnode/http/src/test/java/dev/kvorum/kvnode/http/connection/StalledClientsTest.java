@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.CapturedLog;
 import dev.kvorum.kvnode.http.FakeStore;
 import dev.kvorum.kvnode.http.RawConnection;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.http.TestServers;
 import dev.kvorum.kvnode.http.common.HttpLimits;
+import dev.kvorum.kvnode.system.ShortageWarning;
 import io.helidon.webserver.CloseConnectionException;
 import java.io.IOException;
 import java.time.Duration;
@@ -47,6 +49,24 @@ class StalledClientsTest {
 
   private static TestServers servers() {
     return new TestServers(limits(Duration.ofMinutes(5), Duration.ofMillis(400)));
+  }
+
+  /** The timeouts are longer than the test, so only a full port can close these connections. */
+  @Test
+  void aPortThatIsFullOfSilentConnectionsSaysSoAndStillAnswers() throws IOException {
+    List<RawConnection> silent = new ArrayList<>();
+    try (var log = new CapturedLog(ShortageWarning.class.getName());
+        var servers = new TestServers(limits(Duration.ofHours(1), Duration.ofHours(1)))) {
+      for (int i = 0; i < 200; i++) {
+        silent.add(servers.connect());
+      }
+      assertEquals(404, servers.client("GET /kv/default/a").status());
+      assertEquals(1, log.with("is full with").size(), log.lines()::toString);
+    } finally {
+      for (RawConnection connection : silent) {
+        connection.close();
+      }
+    }
   }
 
   /** Uses up the limit of requests in flight, and waits until all these clients are given up. */

@@ -91,6 +91,9 @@ class Client:
         )
         self._warm = set()
 
+    def joins_in(self, keyspace):
+        return keyspace not in CASES["neverJoined"].get(self.name.partition("-")[0], [])
+
     def close(self):
         self._process.communicate()
         assert self._process.returncode == 0, f"the program for {self.name} has failed"
@@ -146,7 +149,7 @@ def trial(client, cluster, proxy, trouble, keyspace, is_lossy, joins):
             faults.add(f"a healthy {call['op']} has ended as '{result['outcome']}', and not as '{expected}'")
     if is_lossy and not proxy.lost_answers:
         faults.add("no answer was lost")
-    if joins != (proxy.batches > 0):
+    if (joins and client.joins_in(keyspace)) != (proxy.batches > 0):
         faults.add(f"the client has sent {proxy.batches} batches")
     slowest = max(result["seconds"] for _, result in ended)
     return faults, slowest, _pairs(troubled, results["troubled"])
@@ -161,7 +164,7 @@ def compare(client, cluster, proxy, trouble, keyspace, is_lossy):
     alone, slowest_alone, troubled_alone = trial(client, cluster, proxy, trouble, keyspace, is_lossy, joins=False)
     faults, slowest, troubled = trial(client, cluster, proxy, trouble, keyspace, is_lossy, joins=True)
     for trials in itertools.count(1):  # Chance decides which calls meet in a batch.
-        if faults or proxy.shared_batches or not trouble.get("sharesBatches"):
+        if faults or proxy.shared_batches or not trouble.get("sharesBatches") or not client.joins_in(keyspace):
             break
         faults, slowest, troubled = trial(client, cluster, proxy, trouble, keyspace, is_lossy, joins=True)
         if trials == TRIALS_MAX and not proxy.shared_batches:

@@ -121,6 +121,9 @@ def test_a_malformed_result_of_a_write_is_an_unknown_outcome(row, start_node, co
         Put("bad", "", ttl=timedelta(days=3651)),
         Put("bad", "", if_exists=True, if_absent=True),
         Add("bad", 2**63),
+        Add("bad", None),
+        Add("bad", min=2, max=1),
+        kvorum.Touch("bad", None),
     ],
     ids=lambda bad: repr(bad)[:12],
 )

@@ -151,6 +151,38 @@ def test_the_calls_of_a_rejected_batch_go_alone(rejection, shop, gate):
     assert [add.result() for add in adds] == [1] * 5
 
 
+def test_joined_calls_wait_only_briefly_for_locks_until_all_their_keys_are_locked(shop, store, gate):
+    locked, busy, done = problem(503, "in-transaction"), problem(503, "busy"), {"status": 200, "value": "1"}
+    script = iter([[locked, busy, done], [locked, done], [locked], [busy], [done], [done]])
+    gate.on_batch = lambda *_: rows_answer([*next(script), {"failed": 0}])
+    adds = gate.gather(*((shop.add, key) for key in KEYS[0][:3]))
+    gate.open()
+    assert [add.result() for add in adds] == [1] * 3
+    shop.batch([kvorum.Add("own")])
+    *joined, own = batches(store)
+    is_short = [True, True, False, False, True]
+    assert [batch["headers"]["Prefer"] == "short-lock-wait" for batch in joined] == is_short
+    assert [int(batch["timeout"].removesuffix("ms")) <= 4000 for batch in joined] == is_short
+    assert "Prefer" not in own["headers"]
+
+
+def test_a_batch_that_only_waits_for_a_locked_key_holds_up_no_other_call(shop, store, gate):
+    def lock_key(request, apply):
+        if request["headers"]["Prefer"]:
+            return rows_answer([problem(503, "in-transaction"), {"failed": 1}])
+        return unlocked.wait() and apply()
+
+    unlocked, gate.on_batch = threading.Event(), lock_key
+    [locked] = gate.gather((shop.add, KEYS[0][0]))
+    gate.open()
+    try:
+        wait_until(lambda: len(batches(store)) == 2)
+        assert all(lane.is_free() for lane in joiner_of(shop)._lanes.values())
+    finally:
+        unlocked.set()
+    assert locked.result() == 1
+
+
 def test_a_cancelled_call_is_not_sent_and_the_others_are(shop, store, gate):
     [other] = gate.gather((shop.add, KEYS[0][0]))
     give_up(lambda: shop.add(KEYS[0][1]), lambda: queued_calls(shop) == 2)
@@ -281,6 +313,8 @@ def test_gets_of_large_values_go_alone(store):
             entries = await asyncio.gather(*map(shop.get, KEYS[0][:20]))
             assert [len(entry.value) for entry in entries] == [2**20] * 20
         assert not batches(store)
+        await asyncio.gather(*map(shop.delete, KEYS[0]))
+        assert batches(store), "writes are still joined"
 
     run_tasks(store, store.config, work)
 

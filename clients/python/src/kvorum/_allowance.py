@@ -1,12 +1,11 @@
 """Decides how many calls may be joined."""
 
-import math
 import time
 
 from ._lines import MAX_LINES
 from ._sender import Sender
 
-_PAUSE = 60
+PAUSE = 60
 
 
 class Allowance:
@@ -22,17 +21,13 @@ class Allowance:
         self._second = 0
         self._served = 0
         self._served_before = 0  # in the second before
-        self._paused_at = -math.inf
 
     def lines(self) -> int:
         self._advance()
         return min(2 + max(self._served, self._served_before) // 4, MAX_LINES)
 
     def is_paused(self) -> bool:
-        return time.monotonic() - max(self._paused_at, self._sender.rate_limited_until) < _PAUSE
-
-    def pause(self) -> None:
-        self._paused_at = time.monotonic()
+        return time.monotonic() - self._sender.rate_limited_until < PAUSE
 
     def note_served(self) -> None:
         self._advance()

@@ -31,7 +31,7 @@ class Attempt:
         self._connection: Connection | None = None
 
         time_left = min(max(call.time_left(), 0.001), _MAX_NODE_TIMEOUT)
-        silence = min(call.max_silence, time_left)
+        silence = time_left if call.waits_for_locked_key else min(call.max_silence, time_left)
         self._connecting = Patience(silence, call.deadline, partial(endpoint.note_wait, self._began))
         self._waiting = self._connecting
         self._node_timeout = silence - min(1, silence / 4)  # the node gives up first, so that its answer arrives
@@ -81,7 +81,7 @@ class Attempt:
         if failure.is_silence:
             self._end_unanswered()
             return
-        is_blamed = failure.is_transient() and not self._was_short_of_time(failure)
+        is_blamed = failure.is_transient() and not failure.is_locked_key() and not self._was_short_of_time(failure)
         if is_blamed and failure.status:
             self._endpoint.note_refusal()
         elif is_blamed:

@@ -2,12 +2,13 @@
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
+from functools import partial
 
 from ._answer import Answer
 from ._call import Call
 from ._errors import KvorumError, OutcomeUnknownError
 from ._failure import Failure
-from ._lines import HEADERS, MAX_LINES, Line, as_unsent, give_up, send_lines
+from ._lines import HEADERS, MAX_LINES, Line, Part, as_unsent, give_up, send_lines
 from ._operations import Entry, Get, Operation, find_defect
 from ._sender import Sender
 
@@ -67,7 +68,7 @@ async def send_batch(sender: Sender, keyspace: str, operations: Iterable[Operati
         if stop:
             give_up(part, as_unsent(stop))
         else:
-            stop = await send_lines(sender, keyspace, part)
+            stop = await send_lines(sender, part, partial(Part, "POST", keyspace, outwaits_rate_limits=True))
     results = [failure.error() if (failure := line.own_failure()) else line.entry for line in lines]
     if errors := [result for result in results if isinstance(result, KvorumError)]:
         raise _batch_error(errors, results)

@@ -41,6 +41,8 @@ class Call:
 
     max_silence: float = field(default=math.inf, init=False)
     """After so many seconds, a call that may be repeated goes to another node."""
+    waits_for_locked_key: bool = field(default=False, init=False)
+    """Whether `max_silence` is lifted, as each attempt begins at the end of the key's queue."""
     sent_token: str = field(default="", init=False, repr=False)
     """The token of the latest attempt."""
     rate_limits_met: int = field(default=0, init=False)
@@ -67,5 +69,5 @@ class Call:
     def note_failure(self, failure: Failure) -> None:
         self.in_doubt = self.is_write and failure.leaves_doubt(self.in_doubt)
         self.rate_limits_met += failure.status == 429
-        if failure.type == "in-transaction" and not self.is_for_lock:
-            self.max_silence = math.inf  # each attempt begins at the end of the key's queue
+        if failure.is_locked_key() and not self.is_for_lock:
+            self.waits_for_locked_key = True

@@ -59,6 +59,9 @@ class Failure(Exception):
     def is_rate_limit(self) -> bool:
         return self.type == "rate-limited"
 
+    def is_locked_key(self) -> bool:
+        return self.type == "in-transaction"
+
     def may_be_due_to_writer(self) -> bool:
         return self.type in ("needs-raft", "bad-parameter", "not-available", "idempotency-table-full")
 
@@ -67,7 +70,7 @@ class Failure(Exception):
 
     def is_outage(self) -> bool:
         """Whether the node may be dead, frozen or cut off, and is not just loaded."""
-        is_loaded = self.status == 429 or self.type in ("busy", "in-transaction", "idempotency-table-full")
+        is_loaded = self.status == 429 or self.is_locked_key() or self.type in ("busy", "idempotency-table-full")
         return self.is_transient() and not is_loaded
 
     def __str__(self) -> str:

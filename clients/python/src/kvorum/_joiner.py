@@ -7,7 +7,8 @@ from ._allowance import Allowance
 from ._endpoint import Endpoint
 from ._failure import Failure
 from ._interrupts import raise_interrupt
-from ._lane import JoinedCall, Lane
+from ._joined import JoinedCall
+from ._lane import Lane
 from ._operations import Entry, Operation, Put, to_bytes, to_call
 from ._routes import Routes
 from ._sender import Sender
@@ -72,7 +73,7 @@ class Joiner:
         if not (lane := self._lanes.get(name)):
             lane = self._lanes.setdefault(name, Lane(self._sender, self._keyspace, self._allowance))
         lane.leader = shard.leader
-        return lane
+        return None if lane.is_paused() else lane
 
     async def _send_alone(self, operation: Operation, deadline: float, leader: Endpoint | None) -> Entry | None:
         call = to_call(operation, self._keyspace)
@@ -86,7 +87,7 @@ class Joiner:
         if call.must_go_alone():
             if call.failure and not call.failure.may_be_due_to_one_line():
                 # A proxy may allow no batches, the user may lack the right to some keys, or the values may be large.
-                self._allowance.pause()
+                lane.pause()
             return await self._send_alone(operation, deadline, lane.leader)
         if failure := call.own_failure():
             raise failure

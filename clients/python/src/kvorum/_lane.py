@@ -10,12 +10,12 @@ from dataclasses import dataclass
 from functools import partial
 from typing import TypeVar
 
-from ._allowance import Allowance
+from ._allowance import PAUSE, Allowance
 from ._endpoint import Endpoint
 from ._failure import refusal
 from ._interrupts import raise_interrupt
-from ._lines import Line, send_lines
-from ._operations import Operation
+from ._joined import JoinedCall, JoinedPart
+from ._lines import send_lines
 from ._runtime import Signal
 from ._sender import Sender
 
@@ -25,25 +25,6 @@ _PATIENCE = 0.01  # how long calls wait for the latest request; it doubles with 
 _MAX_DOUBLINGS = 7
 _MAX_BACKLOG_BATCHES = 4  # up to so many under way, a full batch leaves without waiting; more if they are small
 _GATHERER_LEASE = 1
-
-
-class JoinedCall(Line):
-    def __init__(self, operation: Operation, deadline: float, ended: Signal) -> None:
-        super().__init__(operation)
-        self.deadline = deadline
-        self.ended = ended
-        self.has_ended = False
-
-    def end(self) -> None:
-        self.has_ended = True
-        self.ended.set()
-
-    def must_go_alone(self) -> bool:
-        """Whether it has ended without being sent, or its batch was rejected as a whole. Nothing of it was done."""
-        if not self.failure:
-            return not self.entry
-        is_rejected = self.failure.status != 0 and not self.failure.key and not self.failure.is_transient()
-        return is_rejected and not self.in_doubt
 
 
 @dataclass(eq=False)
@@ -72,6 +53,14 @@ class Lane:
         self._latest = _Request(0, has_ended=True)
         self._batches: set[_Request] = set()
         self._gatherer = _Gatherer(sender.runtime.signal(), 0)
+        self._paused_until = 0.0
+
+    def pause(self) -> None:
+        """Lets the calls of this lane go alone for a while."""
+        self._paused_until = time.monotonic() + PAUSE
+
+    def is_paused(self) -> bool:
+        return bool(self._paused_until) and time.monotonic() < self._paused_until
 
     def is_free(self) -> bool:
         """Whether a new call has nothing to wait for."""
@@ -114,7 +103,7 @@ class Lane:
             self._gatherer = gatherer
         except RuntimeError as error:  # no thread can start
             raise_interrupt(error)
-            self._allowance.pause()
+            self.pause()
             self._dissolve()
 
     async def _gather_and_send(self, gatherer: _Gatherer) -> None:
@@ -125,7 +114,7 @@ class Lane:
                 break
             await gatherer.alarm.wait(_PATIENCE)
         gatherer.active_until = 0  # a call that is not taken now starts the next gatherer
-        if self._allowance.is_paused() or self._sender.pool.is_closed:
+        if self.is_paused() or self._allowance.is_paused() or self._sender.pool.is_closed:
             self._dissolve()
         elif calls := self._take():
             await self._send(calls)
@@ -172,15 +161,20 @@ class Lane:
             if self._queue:
                 self._ensure_gatherer()
             deadline = min([call.deadline for call in calls])
-            await send_lines(self._sender, self._keyspace, list(calls), deadline=deadline, leader=self.leader)
+            new_part = partial(JoinedPart, "POST", self._keyspace, deadline=deadline, leader=self.leader)
+            await send_lines(self._sender, list(calls), partial(new_part, on_locked=partial(self._leave, request)))
             await self._sender.runtime.let_others_run()  # the callers that come back at once get into the next batch
         finally:
             for call in calls:
                 if not call.has_ended:
                     _abort(call, "the task that sent its batch was cancelled")
-            self._batches.discard(request)
-            request.has_ended = True
-            self._gatherer.alarm.set()
+            self._leave(request)
+
+    def _leave(self, request: _Request) -> None:
+        """No call waits for this batch any longer: it has ended, or all its open lines wait for locked keys."""
+        self._batches.discard(request)
+        request.has_ended = True
+        self._gatherer.alarm.set()
 
     def _dissolve(self) -> None:
         for call in self._queue.copy():

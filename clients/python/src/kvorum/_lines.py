@@ -1,18 +1,16 @@
 """Sends operations as the lines of one batch, in which each succeeds or fails by itself."""
 
+from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 
 from ._answer import Answer, Row
 from ._call import Call
-from ._endpoint import Endpoint
 from ._failure import Failure, refusal
 from ._operations import Entry, Operation, entry_of_row, to_line, to_text
 from ._sender import Sender
 
 MAX_LINES = 256  # for one number of a writer
 HEADERS = {"content-type": "application/x-ndjson"}
-
-_MAX_JOINED_ANSWER_BYTES = 2 << 20  # beyond it, the gets are faster alone, and a node may run out of time for them
 
 
 class Line:
@@ -50,20 +48,14 @@ class Line:
         return replace(self.failure, key=self.key, in_doubt=self.in_doubt)
 
 
-async def send_lines(
-    sender: Sender, keyspace: str, lines: list[Line], *, deadline: float = 0, leader: Endpoint | None = None
-) -> Failure | None:
+async def send_lines(sender: Sender, lines: list[Line], new_part: Callable[[], "Part"]) -> Failure | None:
     """Ends all lines. Returns the failure at which it has given up, unless that was the fault of single lines.
 
-    Joined calls have a deadline. Without one, each request has the client's timeout, and waits for a rate limit as
-    long as it takes.
+    `new_part` makes a request without lines. It is called again for each half of a batch that a node has rejected.
     """
-    part = _Part("POST", keyspace, headers=HEADERS, lines=lines, deadline=deadline, leader=leader)
+    part = new_part()
+    part.headers, part.lines = HEADERS, lines
     part.is_write = any([line.operation.is_write for line in lines])
-    if deadline:
-        part.max_answer_bytes = _MAX_JOINED_ANSWER_BYTES
-    else:
-        part.outwaits_rate_limits = True
     try:
         await sender.send(part, part.read)
         return None
@@ -74,10 +66,10 @@ async def send_lines(
         give_up(open_lines, failure)
         return None if has_bad_line else failure
     middle = len(open_lines) // 2
-    if stop := await send_lines(sender, keyspace, open_lines[:middle], deadline=deadline, leader=leader):
+    if stop := await send_lines(sender, open_lines[:middle], new_part):
         give_up(open_lines[middle:], as_unsent(stop))
         return stop
-    return await send_lines(sender, keyspace, open_lines[middle:], deadline=deadline, leader=leader)
+    return await send_lines(sender, open_lines[middle:], new_part)
 
 
 def give_up(lines: list[Line], failure: Failure) -> None:
@@ -94,7 +86,7 @@ def as_unsent(failure: Failure) -> Failure:
 
 
 @dataclass(eq=False)
-class _Part(Call):
+class Part(Call):
     """Each attempt has the lines that are still open."""
 
     lines: list[Line] = field(default_factory=list)

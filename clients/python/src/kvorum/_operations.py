@@ -119,8 +119,18 @@ def find_defect(operation: Operation) -> Failure | None:
         return refusal("if_absent excludes if_match and if_exists", 400, "bad-header")
     if ttl != "none" and int(ttl.removesuffix("ms")) not in _TTL_MILLISECONDS:
         return refusal("a TTL is from a second to 3650 days", 400, "bad-parameter")
+    if isinstance(operation, Touch) and "ttl" not in options:
+        return refusal("a touch needs a TTL", 400, "bad-parameter")
+    return _find_defect_of_add(options) if isinstance(operation, Add) else None
+
+
+def _find_defect_of_add(options: dict[str, str]) -> Failure | None:
+    if "by" not in options:
+        return refusal("an add needs an amount", 400, "bad-parameter")
     if any([int(options[name]) not in _NUMBERS for name in ("by", "min", "max") if name in options]):
         return refusal("the numbers of an add have 64 bits", 400, "bad-parameter")
+    if "min" in options and "max" in options and int(options["min"]) > int(options["max"]):
+        return refusal("the min of an add is above its max", 400, "bad-parameter")
     return None
 
 

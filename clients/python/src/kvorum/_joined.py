@@ -1,0 +1,51 @@
+"""A call that is joined with others, and the request that they share."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from ._lines import HEADERS, Line, Part
+from ._operations import Operation
+from ._runtime import Signal
+
+_MAX_ANSWER_BYTES = 2 << 20  # beyond it, the gets are faster alone, and a node may run out of time for them
+_SHORT_LOCK_WAIT = HEADERS | {"prefer": "short-lock-wait"}
+
+
+class JoinedCall(Line):
+    def __init__(self, operation: Operation, deadline: float, ended: Signal) -> None:
+        super().__init__(operation)
+        self.deadline = deadline
+        self.ended = ended
+        self.has_ended = False
+
+    def end(self) -> None:
+        self.has_ended = True
+        self.ended.set()
+
+    def must_go_alone(self) -> bool:
+        """Whether it has ended without being sent, or its batch was rejected as a whole. Nothing of it was done."""
+        if not self.failure:
+            return not self.entry
+        is_rejected = self.failure.status != 0 and not self.failure.key and not self.failure.is_transient()
+        return is_rejected and not self.in_doubt
+
+
+@dataclass(eq=False, kw_only=True)
+class JoinedPart(Part):
+    """A node answers in order, so a line that waits for a locked key would hold up the other calls.
+
+    The request therefore asks for a short wait. When only locked lines are left, they wait as long as a single call
+    does. Otherwise they could starve, as each attempt begins at the end of the key's queue.
+    """
+
+    on_locked: Callable[[], None]
+    """Is called before each attempt that has only locked lines."""
+    max_answer_bytes: int = _MAX_ANSWER_BYTES
+
+    def prepare_attempt(self) -> None:
+        super().prepare_attempt()
+        if all([line.failure and line.failure.is_locked_key() for line in self.lines]):
+            self.headers, self.waits_for_locked_key = HEADERS, True
+            self.on_locked()
+        else:
+            self.headers, self.waits_for_locked_key = _SHORT_LOCK_WAIT, False

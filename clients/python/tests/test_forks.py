@@ -1,17 +1,22 @@
-"""Connections, writers and locks belong to one process and one event loop."""
+"""Connections, writers and locks belong to one process, and connections also to one event loop."""
 
 import asyncio
 import copy
 import ctypes
+import gc
 import os
 import pickle
 import socket
 import tempfile
+import threading
 import traceback
+import weakref
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
 
 import anyio
 import pytest
-from conftest import answer, kept
+from conftest import answer, kept, wait_until
 from store import Store
 
 import kvorum
@@ -84,9 +89,101 @@ def test_an_async_client_serves_one_event_loop_after_the_other(backend, serve):
     store = serve(Store())
     client = kvorum.AsyncClient(store.config)
     assert [anyio.run(client.keyspace().add, "visits", backend=backend) for _ in range(6)] == [1, 2, 3, 4, 5, 6]
-    assert len({request["writer"].partition(".")[0] for request in store.requests}) == 6
-    assert len(client._state._locals) == 1
+    assert len({request["writer"].partition(".")[0] for request in store.requests}) == 1
+    assert len(client._state._locals) <= 1
     anyio.run(client.aclose, backend=backend)
+
+
+def test_event_loops_that_run_at_the_same_time_share_writers_but_never_hold_the_same(serve):
+    store, together = serve(Store()), threading.Barrier(4)
+    store.intercept = lambda _, apply: (together.wait(60), apply())[1]
+    client = kvorum.AsyncClient(store.config)
+    with ThreadPoolExecutor(4) as threads:
+        sums = threads.map(lambda _: asyncio.run(client.keyspace().add("visits")), range(20))
+        assert sorted(sums) == list(range(1, 21))
+    assert len({request["writer"].partition(".")[0] for request in store.requests}) == 4
+    asyncio.run(client.aclose())
+
+
+@FORKS
+def test_the_event_loop_of_a_child_takes_no_writer_of_its_parent(fork, serve):
+    store = serve(Store())
+    client = kvorum.AsyncClient(store.config)
+    asyncio.run(client.keyspace().add("visits"))
+    in_child(fork, lambda: asyncio.run(client.keyspace().add("visits")))
+    assert asyncio.run(client.keyspace().add("visits")) == 3
+    asyncio.run(client.aclose())
+
+
+async def leave_a_connection(shop, _):
+    await shop.add("visits")
+
+
+async def leave_a_lock(shop, _):
+    await shop.lock("a", ttl=600).__aenter__()
+    await asyncio.sleep(0)
+
+
+async def leave_calls_of_all_stages(shop, store):
+    """Calls are under way, alone and joined, and others wait in a lane or for a place."""
+    while not any(request["method"] == "POST" for request in store.requests):
+        await asyncio.gather(*(shop.get(f"k{n}") for n in range(40)))
+    store.intercept = lambda *_: "silence"
+    store.requests.clear()
+    calls = [asyncio.create_task(shop.add(f"k{n}")) for n in range(200)]
+    while len(store.requests) < 4:
+        await asyncio.wait(calls, timeout=0.01)
+
+
+@pytest.mark.filterwarnings("ignore::ResourceWarning", "ignore:coroutine .* was never awaited")
+@pytest.mark.parametrize("is_closed", [False, True])
+@pytest.mark.parametrize("work", [leave_a_connection, leave_a_lock, leave_calls_of_all_stages])
+def test_an_event_loop_that_is_dropped_leaves_nothing_behind(work, is_closed, serve):
+    store = serve(Store())
+    client = kvorum.AsyncClient(replace(store.config, max_calls=4))
+    descriptors = len(os.listdir("/dev/fd"))
+    loop = asyncio.new_event_loop()
+    loop.set_exception_handler(lambda *_: None)  # the log would keep the tasks that are reported as pending
+    loop.run_until_complete(work(client.keyspace(), store))
+    if is_closed:
+        loop.close()
+    loop = weakref.ref(loop)
+    gc.collect()
+    assert not loop()
+    assert not client._state._locals
+    wait_until(lambda: len(os.listdir("/dev/fd")) <= descriptors)
+
+
+def test_the_garbage_collector_spares_the_tasks_of_the_client(serve):
+    async def hold():
+        async with kvorum.AsyncClient(store.config) as client, client.keyspace().lock("a", ttl=10) as lock:
+            while len(store.requests) < 2:
+                assert not await lock.wait_lost(0.5)
+                gc.collect()
+
+    store = serve(Store())
+    asyncio.run(hold())
+
+
+@FORKS
+def test_a_child_that_drops_the_event_loop_of_its_parent_leaves_the_parent_its_calls(fork, start_node):
+    def drop_loop():
+        loops.clear()
+        calls.clear()
+        gc.collect()
+
+    answered = threading.Event()
+    node = start_node(lambda: answered.wait() and answer("ok get"), answer("403 forbidden"))
+    client, loops = kvorum.AsyncClient(node.config), [asyncio.new_event_loop()]
+    calls = [loops[0].create_task(client.keyspace().get("a"))]
+    while not node.requests:
+        loops[0].run_until_complete(asyncio.sleep(0.01))
+    try:
+        in_child(fork, drop_loop)
+    finally:
+        answered.set()
+    assert loops[0].run_until_complete(calls[0]).text == "5"
+    loops[0].close()
 
 
 def test_a_lock_may_be_left_in_another_event_loop(serve):

@@ -43,7 +43,7 @@ class Channel:
         self._process = current_process()
         self._own_address: object = None
         try:
-            self._socket = socket.socket(*address[:3])
+            self._socket = runtime.new_socket(address)
         except OSError as error:
             raise self._failure(error) from None
 

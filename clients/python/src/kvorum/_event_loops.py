@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import asyncio
-import math
 import socket
 import sys
+import weakref
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import Any, TypeVar
@@ -20,7 +20,7 @@ T = TypeVar("T")
 
 def running_event_loop() -> Runtime:
     try:
-        return _Asyncio(asyncio.get_running_loop())
+        return _Asyncio(weakref.ref(asyncio.get_running_loop()))
     except RuntimeError:
         if "trio" not in sys.modules:
             raise
@@ -44,19 +44,22 @@ class _EventLoop(Runtime):
 
 @dataclass(frozen=True)
 class _Asyncio(_EventLoop):
-    loop: asyncio.AbstractEventLoop
-    tasks: set[asyncio.Task[None]] = field(default_factory=set, compare=False)  # the loop refers to them only weakly
+    """An application may drop a loop without closing it, so the client refers to a loop and its tasks only weakly.
+
+    The loop keeps the client's tasks alive, because each of their waits has a timer.
+    """
+
+    loop: weakref.ref[asyncio.AbstractEventLoop]
+    tasks: set[weakref.ref[asyncio.Task[None]]] = field(default_factory=set, compare=False)
 
     def signal(self) -> Signal:
-        return _AsyncioSignal(self.loop)
+        return _AsyncioSignal()
 
     def start(self, work: Work[None]) -> None:
-        task = self.loop.create_task(work())
-        self.tasks.add(task)
-        task.add_done_callback(self.tasks.discard)
+        self.tasks.add(weakref.ref(asyncio.create_task(work()), self.tasks.discard))
 
     async def shield(self, work: Work[T]) -> T:
-        task = self.loop.create_task(work())
+        task = asyncio.create_task(work())
         try:
             return await asyncio.shield(task)
         except asyncio.CancelledError:
@@ -66,7 +69,7 @@ class _Asyncio(_EventLoop):
 
     async def wait_for_socket(self, sock: socket.socket, seconds: float, *, to_write: bool) -> bool:
         """Waits for a signal, as the time limits of anyio may swallow a cancellation."""
-        loop, descriptor, ready = self.loop, sock.fileno(), self.signal()
+        loop, descriptor, ready = asyncio.get_running_loop(), sock.fileno(), self.signal()
         add, remove = (loop.add_writer, loop.remove_writer) if to_write else (loop.add_reader, loop.remove_reader)
         try:
             add(descriptor, ready.set)
@@ -75,46 +78,54 @@ class _Asyncio(_EventLoop):
         try:
             return await ready.wait(seconds)
         finally:
-            remove(descriptor)
+            if self.loop():  # a child may collect its copy of a loop, whose selector it shares with its parent
+                remove(descriptor)
 
     def call_soon(self, function: Callable[[], None]) -> bool:
+        if not (loop := self.loop()):
+            return False
         try:
-            self.loop.call_soon_threadsafe(function)
+            loop.call_soon_threadsafe(function)
         except RuntimeError:
             return False
         return True
 
+    def when_dropped(self, function: Callable[[], None]) -> object:
+        return weakref.ref(asyncio.get_running_loop(), lambda _: function())
+
     async def wait_for_background(self, seconds: float) -> None:
-        if self.tasks:
-            await asyncio.wait(self.tasks, timeout=seconds)
+        if tasks := [task for reference in self.tasks.copy() if (task := reference())]:
+            await asyncio.wait(tasks, timeout=seconds)
 
 
 class _AsyncioSignal:
     """Its time limit cancels no task. Otherwise it could swallow a cancellation that comes at the same moment."""
 
-    def __init__(self, loop: asyncio.AbstractEventLoop) -> None:
-        self._loop = loop
+    def __init__(self) -> None:
         self._is_set = False
-        self._waiter: asyncio.Future[None] | None = None
+        self._waiter: weakref.ref[asyncio.Future[None]] | None = None
 
     def set(self) -> None:
         self._is_set = True
-        self._wake()
+        if self._waiter and (waiter := self._waiter()):
+            _wake(waiter)
 
     async def wait(self, seconds: float) -> bool:
         if not self._is_set:
-            self._waiter = self._loop.create_future()
-            timer = self._loop.call_later(seconds, self._wake) if seconds < math.inf else None
+            loop = asyncio.get_running_loop()
+            waiter = loop.create_future()
+            self._waiter = weakref.ref(waiter)
+            timer = loop.call_later(seconds, _wake, waiter)
             try:
-                await self._waiter
+                await waiter
             finally:
-                if timer:
-                    timer.cancel()
+                timer.cancel()
         return self._is_set
 
-    def _wake(self) -> None:
-        if self._waiter and not self._waiter.done():
-            self._waiter.set_result(None)
+
+def _wake(waiter: asyncio.Future[None]) -> None:
+    if not waiter.done():
+        waiter.set_result(None)
 
 
 @dataclass(frozen=True)

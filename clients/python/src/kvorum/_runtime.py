@@ -43,6 +43,9 @@ class Runtime(ABC):
     @abstractmethod
     async def let_others_run(self) -> None: ...
 
+    def new_socket(self, address: AddressInfo) -> socket.socket:
+        return socket.socket(*address[:3])
+
     @abstractmethod
     async def wait_for_socket(self, sock: socket.socket, seconds: float, *, to_write: bool) -> bool:
         """Returns whether the socket is ready."""
@@ -53,6 +56,10 @@ class Runtime(ABC):
     @abstractmethod
     def call_soon(self, function: Callable[[], None]) -> bool:
         """May be called from any thread. Returns False if the event loop has ended."""
+
+    def when_dropped(self, function: Callable[[], None]) -> object:
+        """Calls the function when the event loop is collected as garbage, if the caller still keeps the result."""
+        return None
 
     @abstractmethod
     async def wait_for_background(self, seconds: float) -> None:

@@ -1,10 +1,8 @@
 """Repeats a request by the rules that clients/cases.json has for all clients."""
 
-import itertools
 import math
-import secrets
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from functools import partial
 from typing import TypeVar
 
@@ -15,10 +13,10 @@ from ._call import Call
 from ._cluster import Cluster
 from ._endpoint import Endpoint
 from ._failure import Failure, refusal
-from ._interrupts import raise_interrupt
 from ._places import Places
 from ._pool import Pool
 from ._runtime import Runtime, Signal, current_process
+from ._writers import Writers
 
 T = TypeVar("T")
 
@@ -26,21 +24,19 @@ CLOSED = "the client is closed"
 
 _MIN_ATTEMPT = 0.05  # an attempt with less time would only turn a refusal into an unknown outcome
 _TOKEN_RELOAD_INTERVAL = 10
-_WRITER_RETRY_INTERVAL = 60
 
 
 class Sender:
-    """Has the connections and writers of one process, or of one event loop. Its methods raise `Failure`."""
+    """Has the connections of one process, or of one event loop. Its methods raise `Failure`."""
 
-    def __init__(self, cluster: Cluster, runtime: Runtime) -> None:
+    def __init__(self, cluster: Cluster, runtime: Runtime, writers: Writers) -> None:
         self.cluster = cluster
         self.runtime = runtime
         self.process = current_process()
         self.pool = Pool(cluster, runtime)
         self.places = Places(cluster.max_calls, runtime)
         self.rate_limited_until = -math.inf
-        self._writers: list[Iterator[str]] = []
-        self._writers_refused_at: dict[str, float] = {}
+        self._writers = writers
         self._sleepers: set[Signal] = set()
 
     async def send(self, call: Call, read: Callable[[Answer], T]) -> T:
@@ -96,26 +92,17 @@ class Sender:
         return await self.send(call, read)  # the calls before it were waiting for a rate limit
 
     async def _send_with_writer(self, call: Call, read: Callable[[Answer], T]) -> T:
-        refused_at = self._writers_refused_at.get(call.keyspace, -math.inf)
-        if call.is_repeatable() or time.monotonic() - refused_at < _WRITER_RETRY_INTERVAL:
+        if call.is_repeatable() or self._writers.are_refused_in(call.keyspace):
             return await self._repeat(call, read)
-        writer = self._take_writer()
+        writer = self._writers.take()
         call.query["writer"] = next(writer)
         try:
             result = await self._repeat(call, read)
         finally:
-            self._writers.append(writer)
+            self._writers.give_back(writer)
         if "writer" not in call.query:
-            self._writers_refused_at[call.keyspace] = time.monotonic()
+            self._writers.note_refusal(call.keyspace)
         return result
-
-    def _take_writer(self) -> Iterator[str]:
-        """Takes the writer that was used last, as a shard keeps a record for each."""
-        try:
-            return self._writers.pop()
-        except IndexError as error:
-            raise_interrupt(error)
-        return map((secrets.token_urlsafe(16) + ".{}").format, itertools.count(1))
 
     async def _repeat(self, call: Call, read: Callable[[Answer], T]) -> T:
         backoff = Backoff()

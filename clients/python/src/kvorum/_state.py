@@ -5,8 +5,10 @@ node would take the child's writes for repeats, and acknowledge them without app
 """
 
 import os
+import weakref
 from collections.abc import Callable
 from dataclasses import fields, replace
+from functools import partial
 
 from ._cluster import Cluster
 from ._config import LOCAL_ENDPOINTS, Config, log
@@ -14,6 +16,9 @@ from ._joiner import Joiner
 from ._places import Places
 from ._runtime import Process, Runtime, current_process
 from ._sender import Sender
+from ._writers import Writers
+
+Owner = tuple[Process, Runtime]
 
 _TURNS = 256
 
@@ -21,8 +26,9 @@ _TURNS = 256
 class LocalState:
     """All that must not outlive the process or the event loop that has made it."""
 
-    def __init__(self, cluster: Cluster, runtime: Runtime) -> None:
-        self.sender = Sender(cluster, runtime)
+    def __init__(self, sender: Sender, on_dropped: Callable[[], None]) -> None:
+        self.sender = sender
+        self._loop_reference = sender.runtime.when_dropped(on_dropped)
         self._turns: dict[int, Places] = {}
         self._joiners: dict[str, Joiner] = {}
 
@@ -43,7 +49,8 @@ class ClientState:
         self.is_closed = False
         self._config = replace(config, endpoints=list(config.endpoints), headers=dict(config.headers))
         self._find_runtime = find_runtime
-        self._locals: dict[tuple[Process, Runtime], LocalState] = {}
+        self._locals: dict[Owner, LocalState] = {}
+        self._writers: dict[Process, Writers] = {}
 
     def __reduce__(self) -> tuple[object, ...]:
         """A copy is a new client with the same configuration."""
@@ -55,7 +62,8 @@ class ClientState:
         local = self._locals.get(owner)
         if not local:
             self._close_orphans(process)
-            local = self._locals.setdefault(owner, LocalState(self.cluster, runtime))
+            sender = Sender(self.cluster, runtime, self._writers.setdefault(process, Writers()))
+            local = self._locals.setdefault(owner, LocalState(sender, partial(_forget, weakref.ref(self), owner)))
             if self.is_closed:
                 local.sender.close()
         return local
@@ -69,17 +77,22 @@ class ClientState:
         await own.runtime.wait_for_background(self.cluster.timeout)
 
     def _close_orphans(self, own_process: Process) -> None:
-        """Closes the sockets of event loops that have ended, and this process's copies of its parent's sockets.
+        """Closes the sockets of event loops that have ended, and this process's copies of its parent's sockets."""
+        for process, runtime in self._locals.copy():
+            if process != own_process or not runtime.call_soon(lambda: None):
+                self.forget((process, runtime))
 
-        The parent's state is kept. If its tasks were collected, they would remove their sockets from the parent's
-        event loop, whose selector a child shares.
-        """
-        for (process, runtime), local in self._locals.copy().items():
-            if process != own_process:
-                local.sender.pool.close()
-            elif not runtime.call_soon(lambda: None):
-                local.sender.pool.close()
-                self._locals.pop((process, runtime), None)
+    def forget(self, owner: Owner) -> None:
+        """The garbage collector may call this in any thread, and in the middle of any other method."""
+        if local := self._locals.get(owner):
+            local.sender.pool.close()
+            self._locals.pop(owner, None)
+
+
+def _forget(reference: Callable[[], ClientState | None], owner: Owner) -> None:
+    """The reference is weak, so that a client that is dropped closes its connections at once."""
+    if state := reference():
+        state.forget(owner)
 
 
 def _plain_copy(config: Config) -> Config:

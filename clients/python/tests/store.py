@@ -14,12 +14,14 @@ class Store:
 
     def __init__(self):
         self.entries, self.requests, self.applied = {}, [], Counter()
+        self.route_requests = []
         self.mode = "raft"
         self.intercept = lambda request, apply: apply()
         self._results, self._etag, self._mutex = {}, 0, threading.Lock()
 
     def respond(self, request):
         if "routes" in request:
+            self.route_requests.append(request)
             shards = [{"shard": n, "hashFrom": n << 31, "hashTo": (n + 1) << 31, "leader": "1"} for n in range(2)]
             return rows_answer([{"node": "1", "mode": self.mode}, *shards])
         request["lines"] = lines_of(request)

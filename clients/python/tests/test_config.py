@@ -30,10 +30,14 @@ def test_the_user_agent_has_the_version_of_the_package(start_node, connect):
         *({name: "secret"} for name in ["", "X-Key: secret", "X\n", *TABLE["reservedHeaders"]]),
     ],
 )
-def test_a_header_that_would_break_requests_is_refused(headers):
-    with pytest.raises(ValueError, match="header") as refused:
-        kvorum.Client(kvorum.Config(endpoints=["127.0.0.1:1"], headers=headers))
-    assert "secret" not in str(refused.value)
+def test_a_header_that_would_break_requests_is_refused(headers, start_node):
+    node = start_node(answer("ok get"))
+    with pytest.raises(ValueError, match="header") as fixed:
+        kvorum.Client(replace(node.config, headers=headers))
+    with pytest.raises(ValueError, match="header") as of_hook:
+        kvorum.Client(replace(node.config, call_headers=lambda: headers)).keyspace().get("a")
+    assert "secret" not in f"{fixed.value} {of_hook.value}"
+    assert not node.requests
 
 
 def test_printing_shows_no_secret():

@@ -63,12 +63,14 @@ async def send_batch(sender: Sender, keyspace: str, operations: Iterable[Operati
         raise ValueError("the batch has a key twice")
     for line in lines:
         line.failure = find_defect(line.operation)
+    headers = sender.cluster.headers_of_caller()  # only once: a hook that failed later would hide the results so far
+    new_part = partial(Part, "POST", keyspace, caller_headers=headers, outwaits_rate_limits=True)
     stop: Failure | None = None
     for part in _parts([line for line in lines if not line.failure]):
         if stop:
             give_up(part, as_unsent(stop))
         else:
-            stop = await send_lines(sender, part, partial(Part, "POST", keyspace, outwaits_rate_limits=True))
+            stop = await send_lines(sender, part, new_part)
     results = [failure.error() if (failure := line.own_failure()) else line.entry for line in lines]
     if errors := [result for result in results if isinstance(result, KvorumError)]:
         raise _batch_error(errors, results)

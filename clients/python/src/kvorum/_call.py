@@ -18,6 +18,8 @@ class Call:
     query: dict[str, str] = field(default_factory=dict)
     """Its values are escaped."""
     headers: dict[str, str] = field(default_factory=dict)
+    caller_headers: dict[str, str] | None = None
+    """The trace and the headers of the hook. By default they are those of the thread or task that sends the call."""
     body: bytes = b""
     max_answer_bytes: int = 512 << 20
     """By default it is more than a batch of gets returns."""

@@ -32,6 +32,7 @@ from ._operations import (
 from ._scan import Scan
 from ._single import send_single
 from ._state import ClientState
+from ._tracing import trace_headers
 from ._transaction import AsyncTransaction, transact
 from ._watch import AsyncWatch
 
@@ -184,13 +185,15 @@ class AsyncKeyspace:
         """Returns None for a missing key."""
         if idempotency_key and not _IDEMPOTENCY_KEY.fullmatch(idempotency_key):
             raise ValueError("an idempotency key has up to 64 printable ASCII characters, and no blank")
-        local = self._state.local()
+        local, cluster = self._state.local(), self._state.cluster
         try:
             if defect := find_defect(operation):
                 raise defect
-            if self._state.cluster.join_calls and not stale and not idempotency_key:  # a line can have neither
+            headers = cluster.headers_of_hook()
+            if cluster.join_calls and not (stale or idempotency_key or headers):  # a line can have none of these
                 return await local.joiner_of(self._name).send(operation)
             call = to_call(operation, self._name)
+            call.caller_headers = trace_headers() | headers
             if stale:
                 call.query["consistency"] = "stale"
             if idempotency_key:

@@ -3,37 +3,17 @@
 import itertools
 import math
 import random
-import re
 import time
 from collections.abc import Mapping
 
 from ._config import Config, to_seconds
 from ._credentials import Credential, parse_cas, parse_token
 from ._endpoint import Endpoint
+from ._headers import checked_headers
+from ._tracing import trace_headers
 from ._version import VERSION
 
-_HEADER_NAME = re.compile(r"[-!#$%&'*+.^_`|~0-9A-Za-z]+")
-_HEADER_VALUE = re.compile(r"[ -~\t]*")
-_RESERVED_HEADERS = {  # they would change what a request does, or how its answer is read
-    "accept",
-    "accept-encoding",
-    "authorization",
-    "connection",
-    "content-encoding",
-    "content-length",
-    "content-type",
-    "expect",
-    "host",
-    "idempotency-key",
-    "if-match",
-    "if-none-match",
-    "last-event-id",
-    "prefer",
-    "trailer",
-    "transfer-encoding",
-    "upgrade",
-    "x-idempotency-key",
-}
+_OWN_HEADERS = {"user-agent": f"kvorum-python/{VERSION}", "accept-encoding": "identity"}
 
 
 class Cluster:
@@ -48,12 +28,20 @@ class Cluster:
         if isinstance(config.endpoints, str) or not config.endpoints:
             raise ValueError("endpoints must be a list of URLs")
         self.endpoints = [Endpoint(url) for url in config.endpoints]
-        self.headers = _headers_with(config.headers)
+        self.headers = _OWN_HEADERS | checked_headers(config.headers)
+        self._call_headers = config.call_headers
         self.token = Credential(config.token_file, config.token, parse_token)
         has_tls = any([endpoint.has_tls for endpoint in self.endpoints])
         self.tls = Credential(config.ca_file, config.ca, parse_cas) if has_tls else None
         self.tls_name = config.tls_name
         self._turns = itertools.count(random.randrange(len(self.endpoints)))
+
+    def headers_of_hook(self) -> dict[str, str]:
+        return checked_headers(self._call_headers()) if self._call_headers else {}
+
+    def headers_of_caller(self) -> dict[str, str]:
+        """Must be called in the caller's own thread or task, as the hook and the trace depend on its context."""
+        return trace_headers() | self.headers_of_hook()
 
     def choose(self, not_before: Mapping[Endpoint, float], deadline: float, preferred: Endpoint | None) -> Endpoint:
         """Takes the sound endpoints in turn. If there is none, it takes the one that is likely to answer first."""
@@ -71,17 +59,3 @@ class Cluster:
             )
         chosen.note_chosen()
         return chosen
-
-
-def _headers_with(extra: Mapping[str, str]) -> dict[str, str]:
-    """Its errors show no value, which may be a secret. A name that is malformed may have one too."""
-    headers = {"user-agent": f"kvorum-python/{VERSION}", "accept-encoding": "identity"}
-    for name, value in extra.items():
-        if not _HEADER_NAME.fullmatch(name):
-            raise ValueError("the name of a header may have only letters, digits and characters such as - and _")
-        if name.lower() in _RESERVED_HEADERS:
-            raise ValueError(f"an application can't set the header {name}")
-        if not _HEADER_VALUE.fullmatch(value):
-            raise ValueError(f"the value of the header {name} may have only printable ASCII characters")
-        headers[name.lower()] = value.strip()
-    return headers

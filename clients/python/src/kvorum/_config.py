@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import logging
 import os
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import timedelta
 
@@ -38,6 +38,8 @@ class Config:
     """Further headers for each request, such as the key of a gateway or another `User-Agent`."""
     join_calls: bool = True
     """Whether concurrent calls for a shard are sent together, as one batch."""
+    call_headers: Callable[[], Mapping[str, str]] | None = field(default=None, repr=False)
+    """Is called in the caller's thread or task, and returns further headers for its call, which is then not joined."""
 
     @classmethod
     def from_env(cls) -> Config:

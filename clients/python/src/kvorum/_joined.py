@@ -1,20 +1,23 @@
 """A call that is joined with others, and the request that they share."""
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from typing import cast
 
 from ._lines import HEADERS, Line, Part
 from ._operations import Operation
 from ._runtime import Signal
+from ._tracing import choose_trace
 
 _MAX_ANSWER_BYTES = 2 << 20  # beyond it, the gets are faster alone, and a node may run out of time for them
 _SHORT_LOCK_WAIT = HEADERS | {"prefer": "short-lock-wait"}
 
 
 class JoinedCall(Line):
-    def __init__(self, operation: Operation, deadline: float, ended: Signal) -> None:
+    def __init__(self, operation: Operation, deadline: float, trace: dict[str, str], ended: Signal) -> None:
         super().__init__(operation)
         self.deadline = deadline
+        self.trace = trace
         self.ended = ended
         self.has_ended = False
 
@@ -41,9 +44,12 @@ class JoinedPart(Part):
     on_locked: Callable[[], None]
     """Is called before each attempt that has only locked lines."""
     max_answer_bytes: int = _MAX_ANSWER_BYTES
+    caller_headers: dict[str, str] | None = field(default_factory=dict)
+    """Each attempt carries the trace of one of the calls that it has."""
 
     def prepare_attempt(self) -> None:
         super().prepare_attempt()
+        self.caller_headers = choose_trace([call.trace for call in cast(list[JoinedCall], self.lines)])
         if all([line.failure and line.failure.is_locked_key() for line in self.lines]):
             self.headers, self.waits_for_locked_key = HEADERS, True
             self.on_locked()

@@ -13,6 +13,7 @@ from ._operations import Entry, Operation, Put, to_bytes, to_call
 from ._routes import Routes
 from ._sender import Sender
 from ._single import send_single
+from ._tracing import trace_headers
 
 _MAX_VALUE_BYTES = 4 << 10  # a larger value gains little, and would hold up the other lines
 
@@ -77,12 +78,13 @@ class Joiner:
 
     async def _send_alone(self, operation: Operation, deadline: float, leader: Endpoint | None) -> Entry | None:
         call = to_call(operation, self._keyspace)
+        call.caller_headers = trace_headers()
         call.deadline = deadline
         call.leader = leader
         return await send_single(self._sender, operation, call)
 
     async def _send_joined(self, operation: Operation, deadline: float, lane: Lane) -> Entry | None:
-        call = JoinedCall(operation, deadline, self._sender.runtime.signal())
+        call = JoinedCall(operation, deadline, trace_headers(), self._sender.runtime.signal())
         await lane.run_joined(call)
         if call.must_go_alone():
             if call.failure and not call.failure.may_be_due_to_one_line():

@@ -63,6 +63,7 @@ class AsyncLock:
 
     async def __aenter__(self) -> AsyncLock:
         self._check_unused()
+        self._requests.caller_headers = self._state.cluster.headers_of_caller()
         try:
             self._process = current_process()
             await self._waiter.take()

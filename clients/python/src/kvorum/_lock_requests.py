@@ -15,6 +15,8 @@ class LockRequests:
         self.keyspace = keyspace
         self.key = key
         self.ttl = ttl
+        self.caller_headers: dict[str, str] = {}
+        """Those of the caller that has entered the lock. Its requests are sent by other threads or tasks."""
         self._state = state
 
     def sender(self) -> Sender:
@@ -22,6 +24,7 @@ class LockRequests:
 
     def call_for(self, operation: Operation) -> Call:
         call = to_call(operation, self.keyspace)
+        call.caller_headers = self.caller_headers
         call.is_for_lock = True
         call.deadline = time.monotonic() + min(self._state.cluster.timeout, self.ttl * 2 / 5)
         return call

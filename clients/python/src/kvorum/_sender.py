@@ -41,6 +41,8 @@ class Sender:
 
     async def send(self, call: Call, read: Callable[[Answer], T]) -> T:
         """`read` takes each answer that isn't a node's error, and may raise a `Failure`."""
+        if call.caller_headers is None:
+            call.caller_headers = self.cluster.headers_of_caller()
         call.deadline = call.deadline or time.monotonic() + self.cluster.timeout
         call.max_silence = min(max(call.time_left() / 3, 0.5), 4)
         if call.is_for_lock or call.is_watch:
@@ -56,7 +58,7 @@ class Sender:
         return deadline - self.cluster.timeout / 4 - time.monotonic()
 
     async def attempt(self, call: Call, endpoint: Endpoint, read: Callable[[Answer], T]) -> T:
-        headers = self.cluster.headers
+        headers = self.cluster.headers | call.caller_headers if call.caller_headers else self.cluster.headers
         call.sent_token = self.cluster.token.get(_TOKEN_RELOAD_INTERVAL)
         if call.sent_token:
             headers = headers | {"authorization": "Bearer " + call.sent_token}

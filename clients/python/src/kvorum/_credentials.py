@@ -62,6 +62,16 @@ def parse_token(text: str) -> str:
 
 
 def parse_cas(text: str) -> ssl.SSLContext:
+    """Trusts each of the CAs as the nodes do, also an intermediate one or one without a key usage.
+
+    Python's defaults refuse the first kind before 3.13, and the second kind from then on.
+    """
+    context = _load_cas(text)
+    context.verify_flags = (context.verify_flags | ssl.VERIFY_X509_PARTIAL_CHAIN) & ~ssl.VERIFY_X509_STRICT
+    return context
+
+
+def _load_cas(text: str) -> ssl.SSLContext:
     if not text:
         context = ssl.create_default_context()
         context.load_verify_locations(certifi.where())  # on macOS, Python doesn't see the system's CAs

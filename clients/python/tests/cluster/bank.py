@@ -1,4 +1,4 @@
-"""Runs a bank and a counter while `.ci/clients faults` disturbs the nodes. Both must be exact."""
+"""Runs a bank, a counter and joined_load.py while `.ci/clients faults` disturbs the nodes. All must be exact."""
 
 import asyncio
 import os
@@ -6,6 +6,8 @@ import random
 from collections import Counter
 from dataclasses import replace
 from functools import partial
+
+import joined_load
 
 import kvorum
 
@@ -62,12 +64,14 @@ async def count_changes(events):
 async def main(blocking):
     async with kvorum.AsyncClient(CONFIG) as client, client.keyspace().watch(COUNTER, all_changes=True) as events:
         shop, watched, expected = client.keyspace(), asyncio.create_task(count_changes(events)), Counter()
+        load = asyncio.create_task(joined_load.run(CONFIG, "python-joined/", rounds))
         threads = [asyncio.to_thread(thread, blocking) for _ in range(2)]
         for acknowledged in await asyncio.gather(task(shop), task(shop), joined_adds(shop), *threads):
             expected.update(acknowledged)
         assert {entry.key: int(entry.value) async for entry in shop.scan("python/")} == dict(expected)
         await shop.delete(COUNTER)
         assert await watched == expected[COUNTER]
+        await load
 
 
 with kvorum.Client(CONFIG) as client:

@@ -154,7 +154,7 @@ def connect(request, monkeypatch):
     with ExitStack() as stack:
         if request.param != "blocking":
             portal = stack.enter_context(start_blocking_portal(request.param))
-            monkeypatch.setattr("kvorum._blocking.Threads", running_event_loop)
+            monkeypatch.setattr("kvorum._blocking.blocking_runtime", running_event_loop)
             monkeypatch.setattr("kvorum._blocking.finish", partial(finish_in, portal))
         yield open_keyspace
         for client in clients:

@@ -11,10 +11,11 @@ from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
 from ._client import AsyncKeyspace
 from ._config import Config
 from ._events import Event
+from ._greenlets import blocking_runtime
 from ._lock import AsyncLock
 from ._operations import Entry
 from ._state import ClientState
-from ._threads import Threads, finish
+from ._threads import finish
 from ._transaction import AsyncTransaction
 from ._watch import AsyncWatch
 
@@ -179,7 +180,7 @@ class Client:
 
     def __init__(self, config: Config | None = None) -> None:
         """Without a configuration it takes `Config.from_env()`. The first call connects."""
-        self._state = ClientState(config, Threads)
+        self._state = ClientState(config, blocking_runtime)
 
     def keyspace(self, name: str = "default") -> Keyspace:
         return Keyspace(AsyncKeyspace(self._state, name))

@@ -31,14 +31,14 @@ def finish(coroutine: Coroutine[Any, Any, T]) -> T:
 @dataclass(frozen=True)
 class Threads(Runtime):
     def signal(self) -> Signal:
-        return _ThreadSignal()
+        return ThreadSignal()
 
     def start(self, work: Work[None]) -> None:
         _thread.start_new_thread(lambda: finish(work()), ())
 
     async def shield(self, work: Work[T]) -> T:
         """Moves the work to another thread, as signal handlers run only in the main one."""
-        job = _Job(work)
+        job = _Job(work, self.signal())
         try:
             try:
                 self.start(job.run)
@@ -56,12 +56,7 @@ class Threads(Runtime):
         time.sleep(0)
 
     async def wait_for_socket(self, sock: socket.socket, seconds: float, *, to_write: bool) -> bool:
-        if not hasattr(select, "poll"):  # on Windows, or with eventlet
-            readers, writers = ([], [sock]) if to_write else ([sock], [])
-            return any(select.select(readers, writers, [sock], seconds))
-        poll = select.poll()
-        poll.register(sock, select.POLLOUT if to_write else select.POLLIN)
-        return bool(poll.poll(seconds * 1000))
+        return poll_socket(select, sock, seconds, to_write=to_write)
 
     async def resolve(self, host: str, port: int, seconds: float) -> Sequence[AddressInfo]:
         """Only the system's resolver limits the time."""
@@ -75,7 +70,16 @@ class Threads(Runtime):
         """The threads end by themselves, and don't keep the process alive."""
 
 
-class _ThreadSignal:
+def poll_socket(select_module: Any, sock: socket.socket, seconds: float, *, to_write: bool) -> bool:
+    if not hasattr(select_module, "poll"):  # on Windows, or with eventlet
+        readers, writers = ([], [sock]) if to_write else ([sock], [])
+        return any(select_module.select(readers, writers, [sock], seconds))
+    poll = select_module.poll()
+    poll.register(sock, select.POLLOUT if to_write else select.POLLIN)
+    return bool(poll.poll(seconds * 1000))
+
+
+class ThreadSignal:
     def __init__(self) -> None:
         self._is_set = False
         self._has_opened = False  # a flag of its own, so that a second try completes a `set` that was interrupted
@@ -101,10 +105,10 @@ class _ThreadSignal:
 class _Job(Generic[T]):
     """Work for another thread. An interrupted caller can't know whether that thread has started, so both claim it."""
 
-    def __init__(self, work: Work[T]) -> None:
+    def __init__(self, work: Work[T], ended: Signal) -> None:
         self._work = work
         self._claim = _thread.allocate_lock()
-        self._ended = _ThreadSignal()
+        self._ended = ended
         self._error: BaseException | None = None
 
     def claim(self) -> bool:

@@ -1,6 +1,7 @@
 """The manual quotes this file."""
 
 import asyncio
+import contextvars
 
 import pytest
 
@@ -20,6 +21,15 @@ def test_settings():
     config.timeout = 5
     client = kvorum.Client(config)
     with client:
+        assert client.keyspace().get("missing") is None
+
+
+def test_headers_for_one_call():
+    request_id = contextvars.ContextVar("request_id", default="")
+    config = kvorum.Config.from_env()
+    config.call_headers = lambda: {"X-Request-Id": request_id.get()} if request_id.get() else {}
+    request_id.set("17")
+    with kvorum.Client(config) as client:
         assert client.keyspace().get("missing") is None
 
 

@@ -166,24 +166,21 @@ def test_the_garbage_collector_spares_the_tasks_of_the_client(serve):
 
 
 @FORKS
-def test_a_child_that_drops_the_event_loop_of_its_parent_leaves_the_parent_its_calls(fork, start_node):
-    def drop_loop():
-        loops.clear()
-        calls.clear()
-        gc.collect()
-
+def test_a_child_that_drops_the_event_loop_of_its_parent_leaves_the_parent_its_calls(fork, start_node, monkeypatch):
+    monkeypatch.setattr("kvorum._channel.MAX_SILENCE", 60)  # otherwise the parent would soon register its socket again
     answered = threading.Event()
     node = start_node(lambda: answered.wait() and answer("ok get"), answer("403 forbidden"))
-    client, loops = kvorum.AsyncClient(node.config), [asyncio.new_event_loop()]
-    calls = [loops[0].create_task(client.keyspace().get("a"))]
+    client, loop = kvorum.AsyncClient(node.config), asyncio.new_event_loop()
+    call = loop.create_task(client.keyspace().get("a"))
     while not node.requests:
-        loops[0].run_until_complete(asyncio.sleep(0.01))
+        loop.run_until_complete(asyncio.sleep(0.01))
+    loop.run_until_complete(asyncio.sleep(0.01))
     try:
-        in_child(fork, drop_loop)
+        in_child(fork, call.get_coro().close)  # as the garbage collector does
     finally:
         answered.set()
-    assert loops[0].run_until_complete(calls[0]).text == "5"
-    loops[0].close()
+    assert loop.run_until_complete(call).text == "5"
+    loop.close()
 
 
 def test_a_lock_may_be_left_in_another_event_loop(serve):

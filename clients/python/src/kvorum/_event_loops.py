@@ -75,10 +75,14 @@ class _Asyncio(_EventLoop):
             add(descriptor, ready.set)
         except NotImplementedError:  # the default event loop of Windows
             return await super().wait_for_socket(sock, seconds, to_write=to_write)
+        is_garbage = False
         try:
             return await ready.wait(seconds)
+        except GeneratorExit:
+            is_garbage = True  # a child may collect its copy of a loop, whose selector it shares with its parent
+            raise
         finally:
-            if self.loop():  # a child may collect its copy of a loop, whose selector it shares with its parent
+            if not is_garbage:
                 remove(descriptor)
 
     def call_soon(self, function: Callable[[], None]) -> bool:
@@ -124,7 +128,7 @@ class _AsyncioSignal:
 
 
 def _wake(waiter: asyncio.Future[None]) -> None:
-    if not waiter.done():
+    if not waiter.done() and not waiter.get_loop().is_closed():
         waiter.set_result(None)
 
 

@@ -2,12 +2,13 @@
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
+from functools import partial
 
 from ._answer import Answer
 from ._call import Call
 from ._errors import KvorumError, OutcomeUnknownError
 from ._failure import Failure
-from ._lines import HEADERS, MAX_LINES, Line, as_unsent, give_up, send_lines
+from ._lines import HEADERS, MAX_LINES, Line, Part, as_unsent, give_up, send_lines
 from ._operations import Entry, Get, Operation, find_defect
 from ._sender import Sender
 
@@ -62,12 +63,14 @@ async def send_batch(sender: Sender, keyspace: str, operations: Iterable[Operati
         raise ValueError("the batch has a key twice")
     for line in lines:
         line.failure = find_defect(line.operation)
+    headers = sender.cluster.headers_of_caller()  # only once: a hook that failed later would hide the results so far
+    new_part = partial(Part, "POST", keyspace, caller_headers=headers, outwaits_rate_limits=True)
     stop: Failure | None = None
     for part in _parts([line for line in lines if not line.failure]):
         if stop:
             give_up(part, as_unsent(stop))
         else:
-            stop = await send_lines(sender, keyspace, part)
+            stop = await send_lines(sender, part, new_part)
     results = [failure.error() if (failure := line.own_failure()) else line.entry for line in lines]
     if errors := [result for result in results if isinstance(result, KvorumError)]:
         raise _batch_error(errors, results)

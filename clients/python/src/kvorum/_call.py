@@ -18,6 +18,8 @@ class Call:
     query: dict[str, str] = field(default_factory=dict)
     """Its values are escaped."""
     headers: dict[str, str] = field(default_factory=dict)
+    caller_headers: dict[str, str] | None = None
+    """The trace and the headers of the hook. By default they are those of the thread or task that sends the call."""
     body: bytes = b""
     max_answer_bytes: int = 512 << 20
     """By default it is more than a batch of gets returns."""
@@ -41,6 +43,8 @@ class Call:
 
     max_silence: float = field(default=math.inf, init=False)
     """After so many seconds, a call that may be repeated goes to another node."""
+    waits_for_locked_key: bool = field(default=False, init=False)
+    """Whether `max_silence` is lifted, as each attempt begins at the end of the key's queue."""
     sent_token: str = field(default="", init=False, repr=False)
     """The token of the latest attempt."""
     rate_limits_met: int = field(default=0, init=False)
@@ -67,5 +71,5 @@ class Call:
     def note_failure(self, failure: Failure) -> None:
         self.in_doubt = self.is_write and failure.leaves_doubt(self.in_doubt)
         self.rate_limits_met += failure.status == 429
-        if failure.type == "in-transaction" and not self.is_for_lock:
-            self.max_silence = math.inf  # each attempt begins at the end of the key's queue
+        if failure.is_locked_key() and not self.is_for_lock:
+            self.waits_for_locked_key = True

@@ -7,11 +7,13 @@ from ._allowance import Allowance
 from ._endpoint import Endpoint
 from ._failure import Failure
 from ._interrupts import raise_interrupt
-from ._lane import JoinedCall, Lane
+from ._joined import JoinedCall
+from ._lane import Lane
 from ._operations import Entry, Operation, Put, to_bytes, to_call
 from ._routes import Routes
 from ._sender import Sender
 from ._single import send_single
+from ._tracing import trace_headers
 
 _MAX_VALUE_BYTES = 4 << 10  # a larger value gains little, and would hold up the other lines
 
@@ -72,21 +74,22 @@ class Joiner:
         if not (lane := self._lanes.get(name)):
             lane = self._lanes.setdefault(name, Lane(self._sender, self._keyspace, self._allowance))
         lane.leader = shard.leader
-        return lane
+        return None if lane.is_paused() else lane
 
     async def _send_alone(self, operation: Operation, deadline: float, leader: Endpoint | None) -> Entry | None:
         call = to_call(operation, self._keyspace)
+        call.caller_headers = trace_headers()
         call.deadline = deadline
         call.leader = leader
         return await send_single(self._sender, operation, call)
 
     async def _send_joined(self, operation: Operation, deadline: float, lane: Lane) -> Entry | None:
-        call = JoinedCall(operation, deadline, self._sender.runtime.signal())
+        call = JoinedCall(operation, deadline, trace_headers(), self._sender.runtime.signal())
         await lane.run_joined(call)
         if call.must_go_alone():
             if call.failure and not call.failure.may_be_due_to_one_line():
                 # A proxy may allow no batches, the user may lack the right to some keys, or the values may be large.
-                self._allowance.pause()
+                lane.pause()
             return await self._send_alone(operation, deadline, lane.leader)
         if failure := call.own_failure():
             raise failure

@@ -79,11 +79,12 @@ final class Batcher {
     try {
       return call.runAlone();
     } finally {
-      own.ifPresent(this::endOwn);
+      own.ifPresent(this::endInLane);
     }
   }
 
-  private void endOwn(Batch batch) {
+  /** From now on the other calls of its lane don't wait for the batch. */
+  private void endInLane(Batch batch) {
     synchronized (this) {
       queueNow().end(batch);
       startThreads();
@@ -184,11 +185,12 @@ final class Batcher {
   private void send(Batch batch) {
     boolean isBlocking = batch.lane.id.isBlocking();
     try {
-      // A waiting thread would send its call itself, and the lane would not know when it ends.
       List<QueuedCall> alone =
-          batch.calls.size() == 1 && !isBlocking
+          batch.isSingleRequest()
               ? batch.calls
-              : new BulkCall(calls, this::finish, () -> isBlocking && isClosed).run(batch.calls);
+              : new BulkCall(
+                      calls, this::finish, () -> endInLane(batch), () -> isBlocking && isClosed)
+                  .run(batch.calls);
       for (QueuedCall call : alone) {
         call.endAlone();
         finish(List.of(call));

@@ -10,6 +10,7 @@ import dev.kvorum.client.call.Transport;
 import dev.kvorum.client.call.WriterPool;
 import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.ProblemDetail;
+import dev.kvorum.client.http.Request;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,17 +28,18 @@ import org.jspecify.annotations.Nullable;
  * hold for each line by itself. Only reads may have the same key.
  */
 final class BulkCall {
-  /** With these a node may reject a request for being a batch. A proxy may with any. */
+  /**
+   * A node may reject a request with these statuses because it is a batch. A proxy may use any
+   * status for that.
+   */
   private static final Set<Integer> REJECTED_AS_BATCH = Set.of(400, 403, 501);
 
   private final KeyspaceCalls calls;
   private final Consumer<List<QueuedCall>> onEnded;
+  private final Runnable onOnlyLocked;
   private final BooleanSupplier isStopped;
   private final List<Line> open = new ArrayList<>();
   private final List<QueuedCall> alone = new ArrayList<>();
-
-  /** The calls of a request that a node has rejected as a whole, perhaps for one of its lines. */
-  private final List<QueuedCall> suspects = new ArrayList<>();
 
   private static final class Line {
     final QueuedCall call;
@@ -56,13 +58,27 @@ final class BulkCall {
       rules = new RetryRules(repetition);
       hadWriter = repetition.hasWriter();
     }
+
+    boolean isLocked() {
+      return failure != null && failure.isLockedKey();
+    }
+
+    boolean mayBeApplied() {
+      return call.operation.isWrite() && rules.giveUp() == RetryRules.Step.UNKNOWN;
+    }
   }
 
   /**
    * @param onEnded gets each call once, when it has ended
+   * @param onOnlyLocked runs after each attempt that has left only lines with locked keys
    * @param isStopped whether all calls end with their present attempt
    */
-  BulkCall(KeyspaceCalls calls, Consumer<List<QueuedCall>> onEnded, BooleanSupplier isStopped) {
+  BulkCall(
+      KeyspaceCalls calls,
+      Consumer<List<QueuedCall>> onEnded,
+      Runnable onOnlyLocked,
+      BooleanSupplier isStopped) {
+    this.onOnlyLocked = onOnlyLocked;
     this.isStopped = isStopped;
     this.calls = calls;
     this.onEnded = onEnded;
@@ -88,28 +104,32 @@ final class BulkCall {
       batch.forEach(call -> call.end(neverSent, 0));
       onEnded.accept(batch);
     }
-    runInHalves(suspects);
     return alone;
-  }
-
-  private void runInHalves(List<QueuedCall> batch) {
-    int middle = batch.size() / 2;
-    for (var half : List.of(batch.subList(0, middle), batch.subList(middle, batch.size()))) {
-      if (!half.isEmpty()) {
-        alone.addAll(new BulkCall(calls, onEnded, isStopped).run(half));
-      }
-    }
   }
 
   private void repeatUntilEnded(Call call) {
     do {
       endInterrupted();
-      attempt(call, true);
-      attempt(call, false);
+      // Lines that have just lost their writer go into the attempt without one.
+      attempt(call, open.stream().filter(line -> line.rules.hasWriter()).toList());
+      attempt(call, open.stream().filter(line -> !line.rules.hasWriter()).toList());
       endInterrupted();
+      if (hasOnlyLockedLines()) {
+        call.noteLockedKey();
+        onOnlyLocked.run();
+      }
     } while (!open.isEmpty() && call.pauseAfter(Objects.requireNonNull(open.get(0).failure)));
     open.forEach(this::fail);
     handOver();
+  }
+
+  private boolean hasOnlyLockedLines() {
+    for (Line line : open) {
+      if (!line.isLocked()) {
+        return false;
+      }
+    }
+    return !open.isEmpty();
   }
 
   private void endInterrupted() {
@@ -122,9 +142,8 @@ final class BulkCall {
     handOver();
   }
 
-  /** Lines that have just lost their writer go into the attempt without one. */
-  private void attempt(Call call, boolean hasWriter) {
-    List<Line> lines = open.stream().filter(line -> line.rules.hasWriter() == hasWriter).toList();
+  /** Either all of the lines have a writer, or none has. */
+  private void attempt(Call call, List<Line> lines) {
     if (lines.isEmpty()) {
       return;
     }
@@ -140,19 +159,49 @@ final class BulkCall {
     List<Reply> replies = new ArrayList<>(operations.size());
     Attempt<?> attempt =
         call.attempt(
-            BatchLines.request(calls.keyspace(), operations),
-            hasWriter,
+            request(operations),
+            lines.get(0).rules.hasWriter(),
             lines.stream().allMatch(line -> line.rules.isRepeatable()),
             response -> BatchLines.read(response, operations.size(), replies));
+    Optional<ProblemDetail> problem = attempt.failure().flatMap(Failure::problem);
+    boolean isSpoiled =
+        operations.size() > 1 && problem.filter(BulkCall::mayBeForOneLine).isPresent();
+    List<Line> suspects = new ArrayList<>();
     for (Line line : lines) {
       line.attempts++;
       if (line.place < replies.size()) {
         onReply(line, replies.get(line.place), call);
+      } else if (isSpoiled && !line.mayBeApplied()) {
+        suspects.add(line);
       } else {
-        onNoReply(line, attempt.end(), attempt.failure().orElseThrow(), operations.size());
+        onNoReply(line, attempt.end(), attempt.failure().orElseThrow());
       }
     }
     handOver();
+    if (isSpoiled) {
+      attemptInHalves(call, suspects);
+    }
+  }
+
+  /**
+   * A node answers in order, so other lines must not wait long for a locked key. Locked lines that
+   * are left over wait as long as single calls. With short waits they might never get their turn.
+   */
+  private Request request(List<Operation> operations) {
+    Request request = BatchLines.request(calls.keyspace(), operations);
+    return hasOnlyLockedLines() ? request : request.with("Prefer", "short-lock-wait");
+  }
+
+  /**
+   * Finds the line for which a request was rejected. Each half gets only one attempt here, so a
+   * locked key in the first half doesn't hold up the second.
+   */
+  private void attemptInHalves(Call call, List<Line> lines) {
+    int middle = lines.size() / 2;
+    for (var half : List.of(lines.subList(0, middle), lines.subList(middle, lines.size()))) {
+      endInterrupted();
+      attempt(call, half.stream().filter(line -> line.isOpen).toList());
+    }
   }
 
   private void onReply(Line line, Reply reply, Call call) {
@@ -173,35 +222,34 @@ final class BulkCall {
   }
 
   /** The request has failed as a whole, or its answer has ended before this line. */
-  private void onNoReply(Line line, AttemptEnd end, Failure failure, int linesSent) {
+  private void onNoReply(Line line, AttemptEnd end, Failure failure) {
     line.failure = failure;
     // No node answers a whole batch with the result of one key.
     switch (line.rules.after(end == AttemptEnd.RESULT ? AttemptEnd.UNTRUSTED : end)) {
       case AGAIN, AGAIN_WITHOUT_WRITER -> {}
       case RESULT, UNKNOWN -> fail(line);
-      case NOT_DONE -> onRejection(line, failure.problem(), linesSent);
+      case NOT_DONE -> onRejection(line, failure.problem());
     }
   }
 
   /** Nothing of the line was done, so it may go in another request. */
-  private void onRejection(Line line, Optional<ProblemDetail> problem, int linesSent) {
-    boolean isForOneLine = problem.filter(BulkCall::mayBeForOneLine).isPresent();
-    if (isForOneLine && linesSent > 1) {
-      suspects.add(line.call);
-    } else if (!isForOneLine && problem.filter(BulkCall::mayBeForBeingABatch).isPresent()) {
+  private void onRejection(Line line, Optional<ProblemDetail> problem) {
+    if (problem.filter(BulkCall::mayBeForBeingABatch).isPresent()) {
       alone.add(line.call);
+      line.isOpen = false;
     } else {
       fail(line);
     }
-    line.isOpen = false;
   }
 
+  /** A proxy too may find a request too large. */
   private static boolean mayBeForOneLine(ProblemDetail problem) {
-    return problem.is("bad-body") || (problem.isOfBadRequest() && problem.status() != 400);
+    return problem.is("bad-body") || problem.is("key-too-long") || problem.status() == 413;
   }
 
   private static boolean mayBeForBeingABatch(ProblemDetail problem) {
-    return !problem.isFromNode() || REJECTED_AS_BATCH.contains(problem.status());
+    return !problem.isFromNode()
+        || (REJECTED_AS_BATCH.contains(problem.status()) && !mayBeForOneLine(problem));
   }
 
   private void fail(Line line) {

@@ -9,6 +9,9 @@ public final class Condition {
   private static final Condition EXISTS = new Condition(Optional.of("*"), false);
   private static final Condition ABSENT = new Condition(Optional.empty(), true);
 
+  /** A version has up to 20 digits, and its ETag two quotes more. */
+  private static final int ETAG_LENGTH_MAX = 22;
+
   final Optional<String> ifMatch;
   final boolean isAbsent;
 
@@ -71,6 +74,11 @@ public final class Condition {
 
   Condition withDeadline(Optional<String> deadline) {
     return new Condition(ifMatch, isAbsent, deadline);
+  }
+
+  /** An ETag of any length could make a batch too large for a node. */
+  boolean fitsBulkLine() {
+    return ifMatch.isEmpty() || (ifMatch.get().length() <= ETAG_LENGTH_MAX && isSimple());
   }
 
   /** Whether it is none, {@code *} or one version: writers and atomic batches take no other. */

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * don't wait long for a slow one. Not thread-safe.
  */
 final class Lane {
-  /** How long calls wait for the latest request. It doubles with each further one under way. */
+  /**
+   * How long calls wait for the latest request. It doubles with each further one, until any request
+   * ends. So the requests that wait for locked keys don't slow down a lane whose shard answers.
+   */
   static final long PATIENCE_NANOS = Duration.ofMillis(10).toNanos();
 
   private static final int DOUBLINGS_MAX = 7;
@@ -27,22 +30,25 @@ final class Lane {
   /** Requests under way, up to which calls that one batch can't take leave without waiting. */
   private static final int BACKLOG_REQUESTS_MAX = 4;
 
-  /** A batch has the earliest deadline of its calls: none loses more than this part of its time. */
-  private static final int TIMEOUT_PARTS = 10;
+  /** So many requests in a row may stay unanswered before a call that is alone goes as a batch. */
+  private static final int SINGLE_REQUESTS_MAX = 4;
 
   /**
    * A node answers a batch in order, so a slow line holds up the others. Therefore shards have
    * lanes of their own, reads don't wait for the disk, and threads don't wait behind a backlog of
-   * asynchronous calls.
+   * asynchronous calls. Nor do joined calls wait behind calls that each need a request.
    */
-  record Id(long shard, boolean hasWrites, boolean isBlocking) {
-    private static final Id WITHOUT_ROUTES = new Id(-1, true, false);
+  record Id(long shard, boolean hasWrites, boolean isBlocking, boolean isJoinable) {
+    private static final long UNKNOWN_SHARD = -1;
 
     static Id of(QueuedCall call) {
       return call.route.isEmpty()
-          ? WITHOUT_ROUTES
+          ? new Id(UNKNOWN_SHARD, true, false, call.isJoinable)
           : new Id(
-              call.route.get().shard(), call.operation.isWrite(), call instanceof BlockingCall);
+              call.route.get().shard(),
+              call.operation.isWrite(),
+              call instanceof BlockingCall,
+              call.isJoinable);
     }
   }
 
@@ -51,9 +57,25 @@ final class Lane {
     final Lane lane;
     final List<QueuedCall> calls;
 
+    /** How many requests its lane had begun before it, since one last ended. */
+    private final int unansweredBefore;
+
+    private boolean hasEnded;
+
     private Batch(Lane lane, List<QueuedCall> calls) {
       this.lane = lane;
       this.calls = calls;
+      unansweredBefore = lane.unanswered;
+    }
+
+    /**
+     * Whether a sender makes a plain request of it. A blocking call would be sent by its own
+     * thread, and the lane would not know when it ends. Only a batch learns soon that its key is
+     * locked, so a row of plain requests for locked keys would make the lane ever more patient.
+     */
+    boolean isSingleRequest() {
+      return !lane.id.isJoinable()
+          || (calls.size() == 1 && !lane.id.isBlocking() && unansweredBefore < SINGLE_REQUESTS_MAX);
     }
 
     boolean joinsBlockingWrites() {
@@ -75,6 +97,9 @@ final class Lane {
   private long latestNanos;
   private int underWay;
   private boolean hasBacklog;
+
+  /** How many requests have begun since one last ended. */
+  private int unanswered;
 
   Lane(Id id) {
     this.id = id;
@@ -109,8 +134,8 @@ final class Lane {
     if (gathered.isEmpty() || latest == null) {
       return !gathered.isEmpty();
     }
-    boolean isOverdue =
-        nowNanos - latestNanos >= PATIENCE_NANOS << Math.min(underWay - 1, DOUBLINGS_MAX);
+    int doublings = Math.min(Math.max(0, unanswered - 1), DOUBLINGS_MAX);
+    boolean isOverdue = nowNanos - latestNanos >= PATIENCE_NANOS << doublings;
     return (isOverdue || (hasBacklog && underWay < BACKLOG_REQUESTS_MAX))
         && hasSpareConnections.getAsBoolean();
   }
@@ -126,6 +151,7 @@ final class Lane {
     Deque<QueuedCall> passedOver = new ArrayDeque<>();
     int bytes = 0;
     int units = 0;
+    var deadline = new SharedDeadline();
     Set<ByteBuffer> written = new HashSet<>();
     while (!gathered.isEmpty()
         && units < unitsMax
@@ -135,13 +161,14 @@ final class Lane {
         continue;
       }
       boolean fits =
-          calls.isEmpty() || (bytes + call.bytes <= BATCH_BYTES_MAX && mayJoin(calls.get(0), call));
+          calls.isEmpty() || (bytes + call.bytes <= BATCH_BYTES_MAX && deadline.suits(call.begun));
       // A batch with a writer has each key once.
       if (!fits || (id.hasWrites() && !written.add(call.key))) {
         passedOver.push(call);
         continue;
       }
       calls.add(call);
+      deadline.add(call.begun);
       bytes += call.bytes;
       units += BatchBudget.unitsOf(call);
       if (!call.isJoinable) {
@@ -154,21 +181,22 @@ final class Lane {
     return calls;
   }
 
-  private static boolean mayJoin(QueuedCall first, QueuedCall other) {
-    return other.isJoinable
-        && Math.abs(other.begun.deadlineNanos() - first.begun.deadlineNanos())
-            <= Math.min(first.begun.timeoutNanos(), other.begun.timeoutNanos()) / TIMEOUT_PARTS / 2;
-  }
-
   Batch begin(List<QueuedCall> calls, long nowNanos) {
     latest = new Batch(this, calls);
     latestNanos = nowNanos;
     underWay++;
+    unanswered++;
     return latest;
   }
 
+  /** A batch that only waits for locked keys ends early here. Its real end changes nothing. */
   void end(Batch batch) {
+    if (batch.hasEnded) {
+      return;
+    }
+    batch.hasEnded = true;
     underWay--;
+    unanswered = 0;
     if (latest == batch) {
       latest = null;
     }

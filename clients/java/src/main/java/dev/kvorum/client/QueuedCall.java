@@ -46,7 +46,7 @@ abstract sealed class QueuedCall permits AsyncCall, BlockingCall {
         begun.headers().isEmpty()
             && operation.sizeProblem().isEmpty()
             && operation.value().length <= JOINED_VALUE_BYTES_MAX
-            && operation.condition().isSimple()
+            && operation.condition().fitsBulkLine()
             && operation.options().fitsBulkLine();
   }
 

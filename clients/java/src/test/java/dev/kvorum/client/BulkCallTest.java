@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,9 @@ import org.junit.jupiter.api.Timeout;
 class BulkCallTest {
   private static final String OK = "{'status':200,'etag':'\\'1\\''}";
   private static final String UNKNOWN = "{'status':504,'outcome':'unknown'}";
+  private static final List<String> REJECTIONS_FOR_ONE_LINE =
+      List.of(
+          problem(400, "bad-body"), problem(413, "body-too-large"), problem(414, "key-too-long"));
 
   private static String failed(int status, String type) {
     return "{'status':" + status + ",'type':'urn:kvorum:problem:" + type + "'}";
@@ -66,14 +70,43 @@ class BulkCallTest {
   void aBatchThatOneLineHasSpoiledIsHalvedUntilThatLineFailsAlone() throws IOException {
     String two = lines(200, OK, OK);
     String one = lines(200, OK);
-    for (String no :
-        List.of(
-            problem(400, "bad-body"),
-            problem(413, "body-too-large"),
-            problem(414, "key-too-long"))) {
-      assertEquals("abcr+1 ab+2 a+3 b+4 cr+5: done notDone done done", run(no, no, one, no, two));
-      assertEquals("abcr+1 ab+2 cr+3 c+4 r: done done notDone done", run(no, two, no, no, one));
+    for (String no : REJECTIONS_FOR_ONE_LINE) {
+      assertEquals("abcr+1 ab+1 a+1 b+1 cr+1: done notDone done done", run(no, no, one, no, two));
+      assertEquals("abcr+1 ab+1 cr+1 c+1 r+1: done done notDone done", run(no, two, no, no, one));
     }
+  }
+
+  @Test
+  void aLockedKeyInOneHalfDoesNotHoldUpTheOther() throws IOException {
+    String one = lines(200, OK);
+    for (String no : REJECTIONS_FOR_ONE_LINE) {
+      assertEquals(
+          "abcr+1 ab+1 cr+1 c+1 r+1 a+1: done done notDone done",
+          run(no, lines(200, failed(503, "in-transaction"), OK), no, no, one, one));
+    }
+  }
+
+  @Test
+  void aReadGetsItsResultIfAnotherLineSpoilsTheBatchAfterALostAnswer() throws IOException {
+    String ofProxy = ScriptedNode.answer(413, "Too large.");
+    for (String no : Stream.concat(REJECTIONS_FOR_ONE_LINE.stream(), Stream.of(ofProxy)).toList()) {
+      assertEquals(
+          "abcr+1 abcr+1 r+1: unknown unknown unknown done", run(BREAK, no, lines(200, OK)));
+    }
+  }
+
+  @Test
+  void anAttemptWaitsLongForLocksOnlyIfAllOpenLinesAreLocked() throws IOException {
+    String locked = failed(503, "in-transaction");
+    assertEquals(
+        "short short long short long: done done done done",
+        run(
+            request -> request.header("Prefer").equals("short-lock-wait") ? "short" : "long",
+            lines(200, locked, failed(503, "busy"), locked, OK),
+            lines(200, locked, OK, locked),
+            BREAK,
+            lines(200, OK, locked),
+            lines(200, OK)));
   }
 
   @Test
@@ -86,6 +119,11 @@ class BulkCallTest {
 
   /** Returns the keys and the writer's number of each request, and the outcome of each call. */
   private static String run(String... answers) throws IOException {
+    return run(BulkCallTest::describe, answers);
+  }
+
+  private static String run(Function<ScriptedNode.Received, String> describe, String... answers)
+      throws IOException {
     Duration minute = Duration.ofMinutes(1);
     try (var node = new ScriptedNode(answers);
         var transport =
@@ -117,9 +155,9 @@ class BulkCallTest {
                           calls, op, calls.begin(op), Optional.empty(), Reply::isSuccess))
               .toList();
       List<QueuedCall> alone =
-          new BulkCall(calls, ended -> ended.forEach(QueuedCall::complete), () -> false)
+          new BulkCall(calls, ended -> ended.forEach(QueuedCall::complete), () -> {}, () -> false)
               .run(List.copyOf(batch));
-      return node.requests.stream().map(BulkCallTest::describe).collect(Collectors.joining(" "))
+      return node.requests.stream().map(describe).collect(Collectors.joining(" "))
           + ": "
           + batch.stream()
               .map(call -> alone.contains(call) ? "alone" : outcome(call))

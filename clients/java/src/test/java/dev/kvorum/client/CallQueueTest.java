@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,10 @@ class CallQueueTest {
   private final CallQueue queue = new CallQueue(() -> hasSpareConnections);
 
   private static AsyncCall<?> call(Operation operation, long start) {
+    return call(operation, begun(operation, start, TIMEOUT));
+  }
+
+  private static AsyncCall<?> call(Operation operation, Begun begun) {
     return new AsyncCall<>(
         new KeyspaceCalls(
             "shop",
@@ -33,18 +38,19 @@ class CallQueueTest {
                 ContextLoader.current(),
                 warning -> {})),
         operation,
-        begun(operation, start),
+        begun,
         Optional.empty(),
         Reply::isSuccess);
   }
 
   private static BlockingCall blocking(Operation operation, long shard) {
-    return new BlockingCall(null, operation, begun(operation, 0), new Route(null, 0, shard));
+    return new BlockingCall(
+        null, operation, begun(operation, 0, TIMEOUT), new Route(null, 0, shard));
   }
 
-  private static Begun begun(Operation operation, long start) {
+  private static Begun begun(Operation operation, long start, long timeout) {
     return new Begun(
-        CallSubject.of(operation), start, start + TIMEOUT, Map.of(), RateLimitWait.WITHIN_TIMEOUT);
+        CallSubject.of(operation), start, start + timeout, Map.of(), RateLimitWait.WITHIN_TIMEOUT);
   }
 
   /** The next batch, whose request ends at once. */
@@ -199,6 +205,7 @@ class CallQueueTest {
             put("ttl", 1, Option.ttl(Duration.ofMillis(999))),
             Operation.get(key, Option.consistency(Consistency.LEASE)),
             Operation.delete(key, Condition.ifMatch("7")),
+            Operation.delete(key, Condition.ifMatch('"' + "7".repeat(21) + '"')),
             Operation.add(key, 1, Condition.always(), Option.min(2), Option.max(1)))) {
       assertFalse(call(operation, 0).isJoinable, operation::toString);
     }
@@ -208,6 +215,33 @@ class CallQueueTest {
     var after = add(put("d", 1), 0);
     assertEquals(List.of(before, joined, after), take());
     assertEquals(List.of(alone), take());
+  }
+
+  @Test
+  void joinedCallsDoNotWaitBehindThoseThatEachNeedARequest() {
+    addPuts(10, 1 << 20);
+    assertEquals(1, takeAt(0).size());
+    var small = add(put("a", 1), 0);
+    assertTrue(List.of(takeAt(0), takeAt(0)).contains(List.of(small)));
+  }
+
+  @Test
+  void noCallLosesMoreThanATwentiethOfItsTimeToItsBatch() {
+    var random = new Random(1);
+    for (int i = 0; i < 1000; i++) {
+      Operation put = put("k" + i, 1);
+      long timeout = 1 + random.nextInt(1000);
+      assertTrue(queue.offer(call(put, begun(put, random.nextInt(100) - timeout, timeout))));
+    }
+    int batches = 0;
+    for (List<QueuedCall> batch = take(); !batch.isEmpty(); batch = take()) {
+      batches++;
+      long end = batch.stream().mapToLong(call -> call.begun.deadlineNanos()).min().orElseThrow();
+      for (QueuedCall call : batch) {
+        assertTrue(call.begun.deadlineNanos() - end <= call.begun.timeoutNanos() / 20);
+      }
+    }
+    assertTrue(batches < 500, batches + " batches");
   }
 
   @Test
@@ -250,6 +284,43 @@ class CallQueueTest {
     assertEquals(List.of(), takeAt(3 * patience));
     hasSpareConnections = true;
     assertEquals(List.of(third), takeAt(3 * patience));
+  }
+
+  @Test
+  void requestsThatStayUnderWayDoNotSlowDownALaneWhoseOtherRequestsEnd() {
+    for (int i = 0; i < 20; i++) {
+      long now = i * Lane.PATIENCE_NANOS;
+      assertTrue(queue.at(now).beginOrAdd(blocking(put("locked" + i, 1), 1)).isPresent());
+      var free = addWaiting(put("free" + i, 1));
+      queue.at(now + Lane.PATIENCE_NANOS).tick();
+      assertEquals(List.of(free), take());
+    }
+  }
+
+  @Test
+  void afterSeveralUnansweredRequestsACallThatIsAloneGoesAsABatch() {
+    List<Lane.Batch> batches = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      if (i == 5) {
+        queue.end(batches.get(4));
+      }
+      add(put("locked" + i, 1), 0);
+      queue.at(Lane.PATIENCE_NANOS << i).tick();
+      batches.add(queue.take().orElseThrow());
+    }
+    assertEquals(
+        List.of(true, true, true, true, false, true),
+        batches.stream().map(Lane.Batch::isSingleRequest).toList());
+  }
+
+  @Test
+  void aBatchThatEndsTwiceCountsOnce() {
+    Lane.Batch locked = queue.beginOrAdd(blocking(put("a", 1), 1)).orElseThrow();
+    var second = addWaiting(put("b", 1));
+    queue.end(locked);
+    assertEquals(List.of(second), takeAt(0));
+    queue.end(locked);
+    addWaiting(put("c", 1));
   }
 
   @Test

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.client.ScriptedNode.Received;
+import dev.kvorum.client.call.Call;
 import dev.kvorum.client.call.Leaders;
 import dev.kvorum.client.call.Transport;
 import dev.kvorum.client.call.TransportSettings;
@@ -44,6 +45,9 @@ class JoinedCallsTest {
   /** The answer to a request for a key that ends with "held". */
   private final CompletableFuture<String> held = new CompletableFuture<>();
 
+  /** Until then, a request for a key with "locked" waits, unless it asks for a short wait. */
+  private final CompletableFuture<Void> unlocked = new CompletableFuture<>();
+
   private final ScriptedNode one = new ScriptedNode(request -> answer(request, 1));
   private final ScriptedNode two = new ScriptedNode(request -> answer(request, 2));
   private final Map<Thread, CallListener.Event> events = new ConcurrentHashMap<>();
@@ -59,6 +63,7 @@ class JoinedCallsTest {
   @AfterEach
   void close() throws IOException {
     held.complete(ok(1, ""));
+    unlocked.complete(null);
     transport.close();
     one.close();
     two.close();
@@ -97,6 +102,31 @@ class JoinedCallsTest {
     held.complete(ok(1, ""));
 
     assertEquals(List.of("1", "NotDoneException", "1"), outcomes(callers));
+  }
+
+  @Test
+  void aLockedKeyHoldsUpNeitherItsBatchNorItsLaneAndLeavesTheOtherConnectionsSpare()
+      throws Exception {
+    connect(2);
+    List<Caller> callers =
+        behindAHeldRequest(
+            () -> shop.put(LOW + "held", "x"),
+            () -> shop.put(LOW + "locked", "x"),
+            () -> shop.put(LOW + "a", "x"));
+    held.complete(ok(1, ""));
+    await(() -> one.requests.stream().anyMatch(JoinedCallsTest::waitsForLock));
+
+    assertEquals(List.of(2L, 1L), batchSizes());
+    assertEquals("1", callers.get(2).outcome().join());
+    shop.put(LOW + "b", "x");
+    assertEquals(List.of(2L, 1L), batchSizes(), "the lane is free, so the call goes alone");
+    await(transport::hasSpareConnections);
+
+    unlocked.complete(null);
+    assertEquals("1", callers.get(1).outcome().join());
+    Call other = transport.begin(System.nanoTime() + MINUTE.toNanos());
+    await(() -> !transport.hasSpareConnections());
+    other.close();
   }
 
   @Test
@@ -243,16 +273,25 @@ class JoinedCallsTest {
     if (node == 1 && request.line().contains("elsewhere")) {
       return problem(503, "busy");
     }
+    if (waitsForLock(request)) {
+      unlocked.join();
+    }
     if (!request.line().startsWith("POST")) {
       return request.line().endsWith("held") ? held.join() : ok(node, "");
     }
     return lines(200, request.body().lines().map(line -> reply(line, node)).toArray(String[]::new));
   }
 
+  private static boolean waitsForLock(Received request) {
+    return request.body().contains("locked") && !request.header("Prefer").equals("short-lock-wait");
+  }
+
   private String reply(String line, int node) {
     String problem = "{'status':%d,'type':'urn:kvorum:problem:%s'}";
     if (line.contains("forbidden")) {
       return problem.formatted(403, "forbidden");
+    } else if (line.contains("locked") && !unlocked.isDone()) {
+      return problem.formatted(503, "in-transaction");
     } else if (line.contains("missing")) {
       return problem.formatted(404, "key-not-found");
     } else if (line.contains("busy") && batchSizes().size() == 1) {

@@ -127,6 +127,14 @@ public final class Call implements AutoCloseable {
     exchanges.avoidLast();
   }
 
+  /**
+   * Notes that all open lines of a batch have locked keys. From now on an attempt gets all the
+   * remaining time, as that of a single call does after it has met a lock.
+   */
+  public void noteLockedKey() {
+    exchanges.noteLockedKey();
+  }
+
   /** From now on the listener, if there is one, is told of each request. */
   public void tell(Optional<ExchangeListener> listener) {
     exchanges.tell(listener);
@@ -149,6 +157,7 @@ public final class Call implements AutoCloseable {
     if (writer != null) {
       transport.writers().giveBack(writer);
     }
+    exchanges.end();
     transport.end();
   }
 }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /** Makes the single attempts of one {@link Call}, each over a connection of the pool. */
@@ -31,6 +32,7 @@ final class Exchanges {
   private final long deadlineNanos;
   private final LongSupplier wallMillis;
   private final Holds holds;
+  private final AtomicInteger callsAtLocks;
 
   private int count;
   private boolean hasMetLock;
@@ -52,6 +54,7 @@ final class Exchanges {
     settings = transport.settings;
     pool = transport.pool;
     wallMillis = transport.wallMillis;
+    callsAtLocks = transport.callsAtLocks;
     foreignAnswersLeft = transport.foreignAnswersMax;
     this.backoff = backoff;
     this.deadlineNanos = deadlineNanos;
@@ -80,6 +83,20 @@ final class Exchanges {
     return waitsForRateLimit
         ? Optional.empty()
         : holds.firstToEnd(hold -> hold.failure().isRateLimit());
+  }
+
+  void noteLockedKey() {
+    if (!hasMetLock) {
+      hasMetLock = true;
+      callsAtLocks.incrementAndGet();
+    }
+  }
+
+  /** No attempt follows. */
+  void end() {
+    if (hasMetLock) {
+      callsAtLocks.decrementAndGet();
+    }
   }
 
   void avoidLast() {
@@ -286,7 +303,9 @@ final class Exchanges {
   private <T> Attempt<T> answered(
       InetSocketAddress address, Response response, Failure.Answered failure, String token) {
     AttemptEnd end = AttemptEnd.of(failure.detail());
-    hasMetLock |= failure.detail().is("in-transaction");
+    if (failure.isLockedKey()) {
+      noteLockedKey();
+    }
     if (response.status() == UNAUTHORIZED && hasOtherToken(token)) {
       return Attempt.failed(AttemptEnd.REFUSED, failure);
     }

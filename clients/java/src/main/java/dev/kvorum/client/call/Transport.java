@@ -10,6 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /** What the calls of one client share. Making one opens nothing. Thread-safe. */
@@ -24,6 +25,9 @@ public final class Transport implements AutoCloseable {
 
   /** How many final answers that are not a node's a call passes over, for another endpoint. */
   final int foreignAnswersMax;
+
+  /** How many of the calls under way have met a locked key. */
+  final AtomicInteger callsAtLocks = new AtomicInteger();
 
   /** One for each call under way. So they bound connections and writers. */
   private final Semaphore slots;
@@ -106,9 +110,9 @@ public final class Transport implements AutoCloseable {
     }
   }
 
-  /** Whether more than half of the connections are free. */
+  /** Whether more than half of the connections are free, of those that wait for no locked key. */
   public boolean hasSpareConnections() {
-    return slots.availablePermits() > connectionsMax() / 2;
+    return slots.availablePermits() > (connectionsMax() - callsAtLocks.get()) / 2;
   }
 
   public int connectionsMax() {

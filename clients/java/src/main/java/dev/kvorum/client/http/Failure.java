@@ -28,6 +28,11 @@ public sealed interface Failure {
     return problem().isPresent() && problem().get().is("rate-limited");
   }
 
+  /** Whether a node has answered that a transaction has locked the key. */
+  default boolean isLockedKey() {
+    return problem().isPresent() && problem().get().is("in-transaction");
+  }
+
   /** No endpoint took a connection, so nothing was sent. */
   record Unreachable(Endpoints.NoneReachable cause) implements Failure {
 

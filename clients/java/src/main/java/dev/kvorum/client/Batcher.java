@@ -183,23 +183,39 @@ final class Batcher {
   }
 
   private void send(Batch batch) {
-    boolean isBlocking = batch.lane.id.isBlocking();
     try {
-      List<QueuedCall> alone =
-          batch.isSingleRequest()
-              ? batch.calls
-              : new BulkCall(
-                      calls, this::finish, () -> endInLane(batch), () -> isBlocking && isClosed)
-                  .run(batch.calls);
-      for (QueuedCall call : alone) {
-        call.endAlone();
-        finish(List.of(call));
+      if (batch.isSingleRequest()) {
+        endAlone(batch.calls);
+      } else {
+        sendJoined(batch);
       }
     } catch (Throwable unexpected) {
       // Such as from the source of tokens. No call may stay open.
       List<QueuedCall> open = batch.calls.stream().filter(call -> !call.isFinished).toList();
       open.stream().filter(call -> !call.hasEnded()).forEach(call -> call.end(unexpected));
       finish(open);
+    }
+  }
+
+  /** Calls that must go alone after all don't go one after the other, as one may be slow. */
+  private void sendJoined(Batch batch) {
+    boolean isBlocking = batch.lane.id.isBlocking();
+    List<QueuedCall> alone =
+        new BulkCall(calls, this::finish, () -> endInLane(batch), () -> isBlocking && isClosed)
+            .run(batch.calls);
+    if (isBlocking) {
+      endAlone(alone);
+    } else if (!alone.isEmpty()) {
+      synchronized (this) {
+        alone.forEach(queueNow()::addAgainAlone);
+      }
+    }
+  }
+
+  private void endAlone(List<QueuedCall> alone) {
+    for (QueuedCall call : alone) {
+      call.endAlone();
+      finish(List.of(call));
     }
   }
 

@@ -81,6 +81,13 @@ final class CallQueue {
     return Optional.empty();
   }
 
+  /** Takes back an asynchronous call that was taken, and now needs a request of its own. */
+  void addAgainAlone(QueuedCall call) {
+    call.isJoinable = false;
+    waiting.add(call);
+    gather(call);
+  }
+
   private void gather(QueuedCall call) {
     Lane lane = laneOf(call);
     lane.add(call);

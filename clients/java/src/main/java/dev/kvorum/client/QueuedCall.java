@@ -21,8 +21,11 @@ abstract sealed class QueuedCall permits AsyncCall, BlockingCall {
   final ByteBuffer key;
   final int bytes;
 
-  /** Whether it may be a line of a batch. One malformed line would have all rejected. */
-  final boolean isJoinable;
+  /**
+   * Whether it may be a line of a batch. One malformed line would have all rejected. The {@link
+   * CallQueue} clears it when a batch with this call was rejected for being a batch.
+   */
+  boolean isJoinable;
 
   /** The next asynchronous call for the same key. The {@link CallQueue} owns it. */
   @Nullable QueuedCall next;

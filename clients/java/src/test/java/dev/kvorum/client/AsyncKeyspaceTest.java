@@ -11,11 +11,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -91,6 +93,29 @@ class AsyncKeyspaceTest {
       assertEquals(
           List.of("first", "third"),
           node.requests.stream().map(ScriptedNode.Received::body).toList());
+    }
+  }
+
+  @Test
+  void aSlowCallDoesNotHoldUpTheOthersWhereAProxyRejectsBatches() throws IOException {
+    Function<ScriptedNode.Received, String> proxy =
+        request -> {
+          if (request.line().startsWith("POST")) {
+            return ScriptedNode.answer(405, "No POST here.");
+          }
+          return request.line().contains("slow") ? firstAnswer.join() : ok(1, "1");
+        };
+    try (var node = new ScriptedNode(proxy)) {
+      AsyncKeyspace shop = node.keyspace().async();
+      List<CompletableFuture<Long>> slow = new ArrayList<>();
+      List<CompletableFuture<Long>> others = new ArrayList<>();
+      for (int i = 0; i < 30; i++) {
+        boolean isSlow = i % 10 == 1;
+        (isSlow ? slow : others).add(shop.add((isSlow ? "slow" : "k") + i, 1));
+      }
+      others.forEach(add -> assertEquals(1, add.join()));
+      firstAnswer.complete(ok(1, "1"));
+      slow.forEach(add -> assertEquals(1, add.join()));
     }
   }
 

@@ -11,6 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.client.call.Leaders;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -76,7 +79,12 @@ class NoThreadTest {
   }
 
   @OnBothKindsOfThread
-  void anInterruptedHolderReleasesItsLock() {
+  void anInterruptedHolderReleasesItsLock() throws IOException {
+    // The JDK starts threads of its own when a virtual thread first waits for a socket.
+    try (var idle = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      idle.setSoTimeout(100);
+      assertThrows(SocketTimeoutException.class, idle::accept);
+    }
     Lock lock = shop.lock("a", TTL, TTL);
     allowThreads(0);
     Thread.currentThread().interrupt();

@@ -79,11 +79,12 @@ final class Batcher {
     try {
       return call.runAlone();
     } finally {
-      own.ifPresent(this::endOwn);
+      own.ifPresent(this::endInLane);
     }
   }
 
-  private void endOwn(Batch batch) {
+  /** From now on the other calls of its lane don't wait for the batch. */
+  private void endInLane(Batch batch) {
     synchronized (this) {
       queueNow().end(batch);
       startThreads();
@@ -182,22 +183,39 @@ final class Batcher {
   }
 
   private void send(Batch batch) {
-    boolean isBlocking = batch.lane.id.isBlocking();
     try {
-      // A waiting thread would send its call itself, and the lane would not know when it ends.
-      List<QueuedCall> alone =
-          batch.calls.size() == 1 && !isBlocking
-              ? batch.calls
-              : new BulkCall(calls, this::finish, () -> isBlocking && isClosed).run(batch.calls);
-      for (QueuedCall call : alone) {
-        call.endAlone();
-        finish(List.of(call));
+      if (batch.isSingleRequest()) {
+        endAlone(batch.calls);
+      } else {
+        sendJoined(batch);
       }
     } catch (Throwable unexpected) {
       // Such as from the source of tokens. No call may stay open.
       List<QueuedCall> open = batch.calls.stream().filter(call -> !call.isFinished).toList();
       open.stream().filter(call -> !call.hasEnded()).forEach(call -> call.end(unexpected));
       finish(open);
+    }
+  }
+
+  /** Calls that must go alone after all don't go one after the other, as one may be slow. */
+  private void sendJoined(Batch batch) {
+    boolean isBlocking = batch.lane.id.isBlocking();
+    List<QueuedCall> alone =
+        new BulkCall(calls, this::finish, () -> endInLane(batch), () -> isBlocking && isClosed)
+            .run(batch.calls);
+    if (isBlocking) {
+      endAlone(alone);
+    } else if (!alone.isEmpty()) {
+      synchronized (this) {
+        alone.forEach(queueNow()::addAgainAlone);
+      }
+    }
+  }
+
+  private void endAlone(List<QueuedCall> alone) {
+    for (QueuedCall call : alone) {
+      call.endAlone();
+      finish(List.of(call));
     }
   }
 

@@ -209,6 +209,10 @@ public final class Router implements KeyValueStore {
     List<Outcome.OfRead> outcomes =
         RequestRetry.ofKey(shared, keyspace, PartitionKey.hash(group.keys().getFirst()))
             .run(new ReadGroupRequest(group, replicas, () -> notFound(keyspace)), deadlineNanos);
+    // The link may have had no room for a large first value, and still have some for small ones.
+    if (group.keys().size() > 1 && outcomes.getFirst().equals(new Outcome.Busy(Limit.PEER_QUEUE))) {
+      return List.of();
+    }
     return outcomes.getFirst() instanceof Outcome.Refusal why && !(why instanceof Outcome.Locked)
         ? Collections.nCopies(
             group.keys().size(), isClosed(keyspace, why) ? new Outcome.KeyspaceNotReady() : why)

@@ -52,7 +52,6 @@ import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
-import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.Stage;
 import java.io.ByteArrayOutputStream;
@@ -203,21 +202,11 @@ class CodecTest {
         new Kind("read-reply", readReplies(), bytes -> ReplyCodec.encode(ReplyCodec.read(bytes))),
         new Kind(
             "reads-request",
-            List.of(
-                RequestCodec.encode(
-                    new ForwardedRequest.Reads(
-                        2, 9, new ReadGroup(List.of(bytes("a"), bytes("bc")), 1000)))),
+            BatchSamples.reads(),
             bytes -> RequestCodec.encode(RequestCodec.decode(bytes))),
         new Kind(
             "short-wait-write-request",
-            List.of(
-                RequestCodec.encode(
-                    new ForwardedRequest.Write(
-                        1,
-                        5000,
-                        PendingWrite.DiskSpace.USED,
-                        LockPatience.SHORT,
-                        bytes("command")))),
+            BatchSamples.writeWithShortWait(),
             bytes -> RequestCodec.encode(RequestCodec.decode(bytes))),
         new Kind(
             "reads-reply", readsReplies(), bytes -> ReplyCodec.encode(ReplyCodec.reads(bytes))),

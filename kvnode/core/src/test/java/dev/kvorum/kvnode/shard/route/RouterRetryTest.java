@@ -127,6 +127,18 @@ class RouterRetryTest {
   }
 
   @Test
+  void aGroupForWhoseAnswerTheLinkHasNoRoomIsToBeReadOneByOne() {
+    peers.script = (_, _) -> new PeerResponse.Busy();
+    byte[] key = {1};
+    long deadline = System.nanoTime() + 10_000_000_000L;
+    assertEquals(
+        List.of(), router.readGroup("default", new ReadGroup(List.of(key, key), 9), deadline));
+    assertEquals(
+        List.of(new Outcome.Busy(Limit.PEER_QUEUE)),
+        router.readGroup("default", ReadGroup.of(key), deadline));
+  }
+
+  @Test
   void readsAreNotGroupedBelowTheirFeatureLevel() {
     assertEquals(OptionalLong.empty(), router.readGroupOf("default", new byte[] {1}));
   }

@@ -98,6 +98,10 @@ final class ClientRead {
           new ReadGroup(left.stream().map(read -> SimClient.bytes(read.key)).toList(), bytesMax);
       List<Outcome.OfRead> outcomes =
           store.readGroup(ClusterState.DEFAULT_KEYSPACE, group, deadline);
+      if (outcomes.isEmpty()) {
+        left.forEach(read -> read.read(store));
+        return;
+      }
       left.getFirst()
           .client
           .count(outcomes.size() < left.size() ? "groups of reads cut short" : "groups of reads");

@@ -42,7 +42,8 @@ class WarmUpProcessTest {
       assertTrue(ready.body().contains("warming-up"), ready.body());
 
       cluster.kill(0);
-      Path leftOver = Files.createFile(scratch(cluster).resolve("left-over"));
+      Path leftOver = Files.createDirectory(scratch(cluster).resolve("node9"));
+      Files.createFile(leftOver.resolve("node.json"));
       startUntilWarmingUp(cluster);
       assertFalse(Files.exists(leftOver));
       assertStillWarmingUp(cluster);

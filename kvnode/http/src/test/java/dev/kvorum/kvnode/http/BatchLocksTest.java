@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.http.common.HttpOptions;
-import dev.kvorum.kvnode.shard.replica.LockPatience;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -23,8 +22,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Gets of one shard, where the keys X and Y are locked, a is free, and L has a large value. */
+/** Lines for one shard, where the keys X and Y are locked, a is free, and L has a large value. */
 class BatchLocksTest {
+  private static final String GET = "\"op\":\"get\"";
+  private static final String PUT = "\"value\":\"x\"";
+  private static final String TOUCH = "\"op\":\"touch\",\"ttl\":\"1h\"";
   private static final String SHORT_WAIT = "\r\nPrefer: short-lock-wait";
 
   private final HeapBudget heap = HeapBudget.ofHeap(512 << 20);
@@ -88,23 +90,23 @@ class BatchLocksTest {
     assertEquals("in-transaction 200 200", statuses("?timeout=4s", "X" + key + key));
   }
 
-  @Test
-  void moreLockedKeysThanLinesUnderWayLeaveRoomForAFreeOne() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {GET, PUT, TOUCH})
+  void moreLockedKeysThanLinesUnderWayLeaveRoomForAFreeOne(String operation) throws IOException {
     String keys =
-        IntStream.range(0x100, 0x400).mapToObj(Character::toString).collect(Collectors.joining());
+        IntStream.range(0x100, 0x280).mapToObj(Character::toString).collect(Collectors.joining());
     fake.store.locked.addAll(List.of(keys.split("")));
     assertEquals(
-        "in-transaction ".repeat(keys.length()) + "200", statuses("?timeout=4s", keys + "a"));
+        "in-transaction ".repeat(keys.length()) + "200",
+        statuses(operation, "?timeout=3s", keys + "a"));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", SHORT_WAIT})
-  void thePreferenceReachesWritesInGroupsAndAlone(String header) throws IOException {
-    String lines =
-        "{\"key\":\"b\",\"value\":\"x\"}\n{\"op\":\"touch\",\"key\":\"a\",\"ttl\":\"1h\"}";
-    fake.client("POST /kv/default" + header, lines);
-    LockPatience patience = header.isEmpty() ? LockPatience.UNTIL_DEADLINE : LockPatience.SHORT;
-    assertEquals(List.of(patience, patience), List.copyOf(fake.store.patiences));
+  @ValueSource(strings = {PUT, TOUCH})
+  void aWriteWaitsForItsLockUnlessItsBatchPrefersAShortWait(String operation) throws IOException {
+    assertEquals("in-transaction 200", statuses(operation, SHORT_WAIT, "Xa"));
+    CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS).execute(fake.store.locked::clear);
+    assertEquals("200 200", statuses(operation, "", "Xa"));
   }
 
   private static String expected(String keys) {
@@ -112,9 +114,13 @@ class BatchLocksTest {
   }
 
   private String statuses(String options, String keys) throws IOException {
+    return statuses(GET, options, keys);
+  }
+
+  private String statuses(String operation, String options, String keys) throws IOException {
     String lines =
         keys.chars()
-            .mapToObj(key -> "{\"op\":\"get\",\"key\":\"\\u%04x\"}".formatted(key))
+            .mapToObj(key -> "{%s,\"key\":\"\\u%04x\"}".formatted(operation, key))
             .collect(Collectors.joining("\n"));
     return fake.client("POST /kv/default" + options, lines)
         .text()

@@ -57,11 +57,8 @@ public final class FakeStore implements KeyValueStore {
 
   final Queue<ReadGroup> readGroups = new ConcurrentLinkedQueue<>();
 
-  /** Reads of these keys wait until they are removed, except in a group. */
+  /** Requests for these keys wait until they are removed, as long as real ones would. */
   final Set<String> locked = ConcurrentHashMap.newKeySet();
-
-  /** Of each write so far. */
-  final Queue<LockPatience> patiences = new ConcurrentLinkedQueue<>();
 
   volatile long version;
   volatile Command lastCommand;
@@ -118,9 +115,24 @@ public final class FakeStore implements KeyValueStore {
   }
 
   @Override
-  public synchronized Outcome.OfWrite write(String keyspace, Command command, long deadlineNanos) {
+  public Outcome.OfWrite write(String keyspace, Command command, long deadlineNanos) {
+    long untilNanos =
+        LockPatience.current() == LockPatience.SHORT ? System.nanoTime() : deadlineNanos;
+    return command instanceof Command.Write && staysLocked(command.key(), untilNanos)
+        ? new Outcome.Locked()
+        : writeFree(keyspace, command, deadlineNanos);
+  }
+
+  private boolean staysLocked(byte[] key, long untilNanos) {
+    while (isLocked(key) && System.nanoTime() - untilNanos < 0) {
+      LockSupport.parkNanos(20_000_000);
+    }
+    return isLocked(key);
+  }
+
+  private synchronized Outcome.OfWrite writeFree(
+      String keyspace, Command command, long deadlineNanos) {
     writtenToOne = false;
-    patiences.add(LockPatience.current());
     lastCommand = command;
     lastDeadlineNanos = deadlineNanos;
     if (writes.isPresent()) {
@@ -249,11 +261,8 @@ public final class FakeStore implements KeyValueStore {
       String keyspace, byte[] key, Consistency consistency, long deadlineNanos) {
     lastConsistency = consistency;
     lastDeadlineNanos = deadlineNanos;
-    while (isLocked(key)) {
-      if (System.nanoTime() - deadlineNanos >= 0) {
-        return new Outcome.Locked();
-      }
-      LockSupport.parkNanos(1_000_000);
+    if (staysLocked(key, deadlineNanos)) {
+      return new Outcome.Locked();
     }
     if (reads.isPresent()) {
       return reads.get().get();

@@ -14,8 +14,8 @@ final class BatchGroup {
     WRITES,
     /** With one read index, and without waiting for locks. */
     READS,
-    /** One read that has met a lock, and waits until its key is free. */
-    LOCKED_READ
+    /** One line that has met a lock, and waits until its key is free. */
+    LOCKED
   }
 
   /** So that a group is no larger than a single value may be. */

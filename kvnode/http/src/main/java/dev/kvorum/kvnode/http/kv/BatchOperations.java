@@ -32,11 +32,15 @@ record BatchOperations(
 
   /** Returns what a single request would be answered; throws nothing. */
   HttpResponse.Whole answer(BatchLine line, long deadlineNanos) {
+    return answer(line, patience, deadlineNanos);
+  }
+
+  private HttpResponse.Whole answer(BatchLine line, LockPatience ofWrite, long deadlineNanos) {
     try {
       return switch (line) {
         case BatchLine.Write(var command, var preconditions) ->
             OutcomeResponses.ofWrite(
-                patience.during(
+                ofWrite.during(
                     () ->
                         new ConditionalWrites(store::write)
                             .write(
@@ -63,14 +67,19 @@ record BatchOperations(
         : store.read(keyspace, key, Consistency.LINEARIZABLE, deadlineNanos);
   }
 
-  /** As {@link #answer}, for a read that has met a lock. If its time runs out, the lock is why. */
-  HttpResponse.Whole answerWhenFree(BatchLine read, long untilNanos) {
+  /**
+   * As {@link #answer}, for a line that has met a lock. If a read's time runs out, the lock is why.
+   */
+  HttpResponse.Whole answerWhenFree(BatchLine line, long untilNanos) {
+    if (!line.isRead()) {
+      return answer(line, untilNanos);
+    }
     try {
       Outcome.OfRead outcome =
-          store.read(keyspace, read.key(), Consistency.LINEARIZABLE, untilNanos);
-      return outcome instanceof Outcome.NoLeader ? LOCKED : response(read, outcome);
+          store.read(keyspace, line.key(), Consistency.LINEARIZABLE, untilNanos);
+      return outcome instanceof Outcome.NoLeader ? LOCKED : response(line, outcome);
     } catch (RuntimeException | Error e) {
-      return failure(read, e);
+      return failure(line, e);
     }
   }
 
@@ -83,13 +92,16 @@ record BatchOperations(
     return store.readGroupOf(keyspace, key);
   }
 
-  /** As {@link #answer}. Of reads, the last ones may get no response. */
+  /**
+   * As {@link #answer}, but only a {@code LOCKED} group waits long for a lock. Of reads, the last
+   * ones may get no response.
+   */
   List<HttpResponse.Whole> answers(BatchGroup group, long deadlineNanos) {
     List<BatchLine> lines = group.lines();
     try {
       return switch (group.kind()) {
-        case SINGLE -> List.of(answer(lines.getFirst(), deadlineNanos));
-        case LOCKED_READ -> List.of(answerWhenFree(lines.getFirst(), deadlineNanos));
+        case SINGLE -> List.of(answer(lines.getFirst(), LockPatience.SHORT, deadlineNanos));
+        case LOCKED -> List.of(answerWhenFree(lines.getFirst(), deadlineNanos));
         case WRITES ->
             write(lines.stream().map(BatchLine.Write.class::cast).toList(), deadlineNanos);
         case READS -> read(lines, group.answerBytesMax(), deadlineNanos);
@@ -102,7 +114,7 @@ record BatchOperations(
   private List<HttpResponse.Whole> write(List<BatchLine.Write> writes, long deadlineNanos) {
     var group = new WriteGroup(writes.stream().map(BatchLine.Write::command).toList(), writer);
     List<Outcome.OfWrite> outcomes =
-        patience.during(() -> store.writeGroup(keyspace, group, deadlineNanos));
+        LockPatience.SHORT.during(() -> store.writeGroup(keyspace, group, deadlineNanos));
     List<HttpResponse.Whole> responses = new ArrayList<>(writes.size());
     for (int i = 0; i < writes.size(); i++) {
       BatchLine.Write write = writes.get(i);

@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.http.connection.TrackedConnection;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.http.usage.RequestUsage;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
+import dev.kvorum.kvnode.shard.replica.LockPatience;
 import io.helidon.webserver.CloseConnectionException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -34,7 +35,7 @@ import java.util.function.Supplier;
  * everything else happens on the thread of the request. While the client doesn't take the answer,
  * no further line begins.
  *
- * <p>A read that meets a lock leaves its group, and waits on a thread of its own.
+ * <p>A line that meets a lock leaves its group, and waits on a thread of its own.
  */
 public final class BatchRun {
 
@@ -50,10 +51,10 @@ public final class BatchRun {
   /** Once the values are so large that a group holds fewer, each get goes alone. */
   private static final int GROUPED_READS_MIN = 4;
 
-  /** So many reads may wait for locks at once. The other half is left to free keys. */
+  /** So many lines may wait for locks at once. The other half is left to free keys. */
   private static final int LOCKED_UNDER_WAY_MAX = UNDER_WAY_MAX / 2;
 
-  /** Such a read may wait for long, so it reserves little. A larger value is read again. */
+  /** A read that waits for a lock reserves only this much. A larger value is read again. */
   private static final int LOCKED_ANSWER_BYTES_MAX = 8 << 10;
 
   /** Answers are sent at least this often while there are any. */
@@ -87,13 +88,13 @@ public final class BatchRun {
 
   /**
    * @param postponed reads that have got no answer, and begin again
-   * @param locked as {@link BatchRun#locked}
+   * @param metLock lines that have met a lock, each with the time when it gives up
    */
   private record GroupEnd(
       BatchGroup.Kind kind,
       List<Ended> answered,
       List<Integer> postponed,
-      Map<Integer, Long> locked) {}
+      Map<Integer, Long> metLock) {}
 
   private final List<BatchLine> lines;
   private final BatchRights rights;
@@ -108,7 +109,7 @@ public final class BatchRun {
   /** The answers of lines that have ended, until they are written. */
   private final Ended[] answers;
 
-  /** The reads that have met a lock and have no thread yet, each with the time when it gives up. */
+  /** The lines that have met a lock and have no thread yet, each with the time when it gives up. */
   private final SortedMap<Integer, Long> locked = new TreeMap<>();
 
   private int underWay;
@@ -154,7 +155,7 @@ public final class BatchRun {
         while (due < answers.length) {
           rights.renew();
           beginLines(threads);
-          beginLockedReads(threads);
+          beginLockedLines(threads);
           awaitDue(responses);
           writeAnswers(responses, metrics);
           if (due < answers.length) {
@@ -186,41 +187,54 @@ public final class BatchRun {
     }
   }
 
-  private void beginLockedReads(Executor threads) {
-    for (var reads = locked.entrySet().iterator(); reads.hasNext(); ) {
-      Map.Entry<Integer, Long> read = reads.next();
-      int line = read.getKey();
+  private void beginLockedLines(Executor threads) {
+    for (var waiting = locked.entrySet().iterator(); waiting.hasNext(); ) {
+      Map.Entry<Integer, Long> next = waiting.next();
+      int line = next.getKey();
       if (line == due || order.isUnblocked(line)) {
-        if (!tryBeginLockedRead(line, read.getValue(), threads)) {
+        if (!tryResume(line, next.getValue(), threads)) {
           return;
         }
-        reads.remove();
+        waiting.remove();
       }
     }
   }
 
-  /** Always begins the due line. */
-  private boolean tryBeginLockedRead(int line, long untilNanos, Executor threads) {
-    BatchLine read = rights.permitted(lines.get(line));
-    if (read instanceof BatchLine.Refused refused) {
+  /** Returns false if the line has to wait for room. The due line never has to. */
+  private boolean tryResume(int line, long givesUpNanos, Executor threads) {
+    BatchLine operation = rights.permitted(lines.get(line));
+    int answerBytes = operation.isRead() ? LOCKED_ANSWER_BYTES_MAX : 0;
+    // The lock may have ended while the line waited for room, so each line gets another try. A
+    // write gets all its
+    // time, because a short one could leave its outcome unknown.
+    long deadlineNanos = lineDeadlineNanos();
+    long untilNanos =
+        operation.isRead()
+            ? later(givesUpNanos, LockPatience.SHORT.waitsUntil(System.nanoTime(), deadlineNanos))
+            : deadlineNanos;
+    if (operation instanceof BatchLine.Refused refused) {
       end(answered(line, refused.response()));
-    } else if (System.nanoTime() - untilNanos >= 0) {
+    } else if (isOver()) {
       end(answered(line, BatchOperations.LOCKED));
     } else if (waitingForLocks < LOCKED_UNDER_WAY_MAX
         && underWay < UNDER_WAY_MAX
-        && capacity.tryBegin(LOCKED_ANSWER_BYTES_MAX)) {
-      var group = new BatchGroup(BatchGroup.Kind.LOCKED_READ, LOCKED_ANSWER_BYTES_MAX);
-      group.add(line, read);
+        && capacity.tryBegin(answerBytes)) {
+      var group = new BatchGroup(BatchGroup.Kind.LOCKED, answerBytes);
+      group.add(line, operation);
       underWay++;
       waitingForLocks++;
       threads.execute(() -> ended.add(carryOut(group, untilNanos)));
     } else if (line == due) {
       underWay++;
-      beginDue(read, () -> operations.answerWhenFree(read, untilNanos), threads);
+      beginDue(operation, () -> operations.answerWhenFree(operation, untilNanos), threads);
     } else {
       return false;
     }
     return true;
+  }
+
+  private static long later(long oneNanos, long otherNanos) {
+    return oneNanos - otherNanos > 0 ? oneNanos : otherNanos;
   }
 
   /** Puts the ready lines into groups. The due line begins at once if it finds no room there. */
@@ -259,6 +273,7 @@ public final class BatchRun {
       int line = next.getAsInt();
       if (underWay >= UNDER_WAY_MAX
           || line - first >= UNDER_WAY_MAX
+          || order.hasBegun(line)
           || !lines.get(line).isRead()
           || !groups.tryJoin(group, line, lines.get(line))) {
         return;
@@ -273,13 +288,17 @@ public final class BatchRun {
     List<Integer> numbers = group.numbers();
     List<Ended> answered = new ArrayList<>(numbers.size());
     Map<Integer, Long> metLock = new HashMap<>();
-    boolean hasWaited = group.kind() == BatchGroup.Kind.LOCKED_READ;
+    boolean hasWaited =
+        group.kind() == BatchGroup.Kind.LOCKED || System.nanoTime() - deadlineNanos >= 0;
+    boolean writesWait = operations.patience() == LockPatience.UNTIL_DEADLINE;
     try (RequestUsage.Lines counted = usage.lines()) {
       for (int i = 0; i < responses.size(); i++) {
         BatchLine line = group.lines().get(i);
         HttpResponse.Whole response = responses.get(i);
         int earlyBytes = capacity.reservedBytes(group, response);
-        if (line.isRead() && !hasWaited && response.equals(BatchOperations.LOCKED)) {
+        if (!hasWaited
+            && (line.isRead() || writesWait)
+            && response.equals(BatchOperations.LOCKED)) {
           capacity.written(earlyBytes);
           metLock.put(
               numbers.get(i), operations.patience().waitsUntil(System.nanoTime(), deadlineNanos));
@@ -313,9 +332,9 @@ public final class BatchRun {
   }
 
   private void end(GroupEnd group) {
-    underWay -= group.answered().size() + group.postponed().size() + group.locked().size();
-    waitingForLocks -= group.kind() == BatchGroup.Kind.LOCKED_READ ? 1 : 0;
-    locked.putAll(group.locked());
+    underWay -= group.answered().size() + group.postponed().size() + group.metLock().size();
+    waitingForLocks -= group.kind() == BatchGroup.Kind.LOCKED ? 1 : 0;
+    locked.putAll(group.metLock());
     group.answered().forEach(this::end);
     group.postponed().forEach(order::postpone);
     if (!group.postponed().isEmpty() && hasMetLargeValues(group)) {
@@ -323,12 +342,15 @@ public final class BatchRun {
     }
   }
 
-  /** A group may also end early before a locked key, or before a key of another shard. */
+  /**
+   * Whether the group has ended early for lack of room: for its first value, or after a few large
+   * ones. It may also end before a locked key, or before a key of another shard.
+   */
   private static boolean hasMetLargeValues(GroupEnd group) {
     List<Ended> answered = group.answered();
     int bytes = answered.stream().mapToInt(Ended::earlyBytes).sum();
     return answered.isEmpty()
-        ? group.locked().isEmpty()
+        ? group.metLock().isEmpty()
         : answered.size() < GROUPED_READS_MIN && bytes >= BatchGroup.BYTES_MAX / GROUPED_READS_MIN;
   }
 

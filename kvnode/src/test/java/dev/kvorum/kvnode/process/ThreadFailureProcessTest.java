@@ -78,6 +78,8 @@ class ThreadFailureProcessTest {
       cluster.awaitReady();
       cluster.awaitNewestLevel();
       cluster.admin(0, "PUT", "/admin/keyspaces/default", "{\"logWrites\":true}");
+      cluster.kill(0);
+      cluster.revive(0); // with the addresses for which a node has a finder
       put(0, "large", LARGE);
       node = new DebuggedNode(debuggerPort);
       List<String> kinds =
@@ -208,7 +210,9 @@ class ThreadFailureProcessTest {
                 "--client-tls-port=" + tlsPort,
                 "--admin-tls-port=" + (tlsPort + 1)));
     if (ordinal == 0) {
-      builder.command().add("--join=127.0.0.1:" + cluster.peerPort(1)); // starts the finder
+      if (Files.exists(cluster.data(0).resolve("map.json"))) { // a founder can't join at first
+        builder.command().add("--join=127.0.0.1:" + cluster.peerPort(1));
+      }
       DebuggedNode.prepare(builder, debuggerPort);
     }
     return builder;

@@ -10,15 +10,17 @@ from dataclasses import replace
 
 import pytest
 from conftest import answer, give_up, wait_until
-from store import Store, problem, rows_answer
+from store import Store, problem, rows_answer, single_answer
 
 import kvorum
 from kvorum import _lane, _routes
+from kvorum._places import Places
 from kvorum._routes import partition_hash
 
 KEYS = [[key for n in range(400) if partition_hash((key := f"k{n}").encode()) >> 31 == shard] for shard in range(2)]
 """For each of the two shards of the store."""
 HELD = b"1000"
+LOCKED = problem(503, "in-transaction")
 
 
 @pytest.fixture
@@ -181,6 +183,80 @@ def test_a_batch_that_only_waits_for_a_locked_key_holds_up_no_other_call(shop, s
     finally:
         unlocked.set()
     assert locked.result() == 1
+
+
+@pytest.mark.parametrize("join_calls", [False, True])
+def test_calls_that_have_met_a_locked_key_share_a_quarter_of_the_places(join_calls, store):
+    def lock_key(request, apply):
+        if request["lines"][0]["key"] != key:
+            return apply()
+        if int(request["timeout"].removesuffix("ms")) > 4000:
+            long_waits.append(request)
+            return unlocked.wait() and apply()
+        short_waits.append(request)
+        return rows_answer([LOCKED, {"failed": 1}]) if request["method"] == "POST" else single_answer(LOCKED)
+
+    async def add_all():
+        async with kvorum.AsyncClient(replace(store.config, max_calls=8, join_calls=join_calls)) as client:
+            shop, adds = client.keyspace(), []
+            while join_calls and not batches(store):
+                await asyncio.gather(*map(shop.get, KEYS[0]))
+            store.intercept = lock_key
+            try:
+                while len(adds) < 12:
+                    adds.append(asyncio.create_task(shop.add(key)))
+                    while len(short_waits) < len(adds):
+                        assert len(long_waits) <= 2
+                        await asyncio.sleep(0.002)
+                assert await shop.add(KEYS[1][0]) == 1
+            finally:
+                unlocked.set()
+            assert sorted(await asyncio.gather(*adds)) == list(range(1, 13))
+
+    key, short_waits, long_waits, unlocked = KEYS[0][0], [], [], threading.Event()
+    asyncio.run(add_all())
+
+
+def test_a_call_that_gets_no_place_to_wait_for_its_key_ends_with_the_lock_error(start_node, connect, monkeypatch):
+    shop = connect(start_node(answer("503 in-transaction"), answer("ok put")).config)
+    monkeypatch.setattr("kvorum._sender.Sender.time_to_start", lambda *_: 0)
+    monkeypatch.setattr("kvorum._sender.Places", lambda count, runtime: Places(count if count == 64 else 0, runtime))
+    with pytest.raises(kvorum.NotDoneError, match="in-transaction"):
+        shop.put("a", "")
+
+
+def test_a_locked_key_in_a_rejected_batch_holds_up_no_other_call(shop, store, gate):
+    def limit_size_and_lock_key(request, apply):
+        if len(request["lines"]) > 1:
+            return answer("413 proxy")
+        if request["lines"][0]["key"] == KEYS[0][0]:
+            unlocked.wait()
+        return apply()
+
+    unlocked = threading.Event()
+    locked, *others = gate.gather(*((shop.add, key) for key in KEYS[0][:4]))
+    store.intercept = limit_size_and_lock_key
+    gate.open()
+    try:
+        assert [add.result(10) for add in others] == [1] * 3
+    finally:
+        unlocked.set()
+    assert locked.result() == 1
+
+
+@pytest.mark.parametrize(("count", "max_lines"), [(4, 1), (4, 2), (300, 256)])
+def test_no_line_of_a_batch_gets_the_lock_error_of_another(count, max_lines, shop, store, monkeypatch):
+    def limit_size_and_lock_key(request, _):
+        if len(request["lines"]) > max_lines:
+            return answer("413 proxy")
+        rows = [LOCKED if line["key"] == "0" else {"status": 200, "value": "1"} for line in request["lines"]]
+        return rows_answer([*rows, {"failed": rows.count(LOCKED)}])
+
+    store.intercept = limit_size_and_lock_key
+    monkeypatch.setattr("kvorum._sender._MIN_ATTEMPT", store.config.timeout)  # one attempt is enough
+    with pytest.raises(kvorum.BatchError) as caught:
+        shop.batch(kvorum.Add(str(n)) for n in range(count))
+    assert [each.key for each in caught.value.results if isinstance(each, kvorum.KvorumError)] == ["0"]
 
 
 def test_a_cancelled_call_is_not_sent_and_the_others_are(shop, store, gate):

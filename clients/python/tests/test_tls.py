@@ -10,6 +10,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 
 import kvorum
+from kvorum._credentials import parse_cas
 
 DEFAULT_FLAGS = {
     "of this Python": None,
@@ -75,3 +76,7 @@ def test_each_ca_of_the_file_is_trusted(trusted, issuer, get):
 def test_an_intermediate_ca_vouches_neither_for_its_relatives_nor_for_another_name(issuer, name, get):
     with pytest.raises(kvorum.NotDoneError, match="CERTIFICATE_VERIFY_FAILED"):
         get(INTERMEDIATE.cert_pem.bytes(), issuer, name)
+
+
+def test_the_cas_of_the_system_keep_the_checks_of_python():
+    assert parse_cas("").verify_flags == ssl.create_default_context().verify_flags

@@ -163,3 +163,18 @@ def test_a_joined_request_has_only_the_trace_of_one_of_its_calls(runtime, serve)
         assert request["headers"].get_all("X-Tenant", []) == with_headers in ([], keys)
         assert "broken hook" not in map(kinds.get, keys)
     assert store.route_requests and not any(map(trace_of, store.route_requests))
+
+
+def test_a_hook_may_return_none(start_node, connect):
+    assert connect(replace(start_node(answer("ok get")).config, call_headers=lambda: None)).get("a").text == "5"
+
+
+def test_a_call_takes_no_import_lock(start_node, monkeypatch):
+    """A child that is forked while another thread has that lock would wait for ever."""
+    node = start_node(answer("ok get"))
+    with kvorum.Client(node.config) as client, traced() as trace:
+        client.keyspace().get("a")
+        with monkeypatch.context() as patch:
+            patch.setattr("importlib._bootstrap._gcd_import", None)
+            client.keyspace().get("a")
+    assert [trace_of(request) for request in node.requests] == [trace] * 2

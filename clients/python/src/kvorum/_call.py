@@ -44,7 +44,9 @@ class Call:
     max_silence: float = field(default=math.inf, init=False)
     """After so many seconds, a call that may be repeated goes to another node."""
     waits_for_locked_key: bool = field(default=False, init=False)
-    """Whether `max_silence` is lifted, as each attempt begins at the end of the key's queue."""
+    """If so, `max_silence` doesn't apply, because a new attempt would lose the call's turn at the key."""
+    has_ordinary_place: bool = field(default=False, init=False)
+    """Whether it runs in one of the sender's places without counting among the calls that wait for locked keys."""
     sent_token: str = field(default="", init=False, repr=False)
     """The token of the latest attempt."""
     rate_limits_met: int = field(default=0, init=False)

@@ -37,7 +37,7 @@ class Cluster:
         self._turns = itertools.count(random.randrange(len(self.endpoints)))
 
     def headers_of_hook(self) -> dict[str, str]:
-        return checked_headers(self._call_headers()) if self._call_headers else {}
+        return checked_headers(self._call_headers() or {}) if self._call_headers else {}
 
     def headers_of_caller(self) -> dict[str, str]:
         """Must be called in the caller's own thread or task, as the hook and the trace depend on its context."""

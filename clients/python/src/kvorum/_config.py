@@ -38,7 +38,7 @@ class Config:
     """Further headers for each request, such as the key of a gateway or another `User-Agent`."""
     join_calls: bool = True
     """Whether concurrent calls for a shard are sent together, as one batch."""
-    call_headers: Callable[[], Mapping[str, str]] | None = field(default=None, repr=False)
+    call_headers: Callable[[], Mapping[str, str] | None] | None = field(default=None, repr=False)
     """Is called in the caller's thread or task, and returns further headers for its call, which is then not joined."""
 
     @classmethod

@@ -62,21 +62,15 @@ def parse_token(text: str) -> str:
 
 
 def parse_cas(text: str) -> ssl.SSLContext:
-    """Trusts each of the CAs as the nodes do, also an intermediate one or one without a key usage.
-
-    Python's defaults refuse the first kind before 3.13, and the second kind from then on.
-    """
-    context = _load_cas(text)
-    context.verify_flags = (context.verify_flags | ssl.VERIFY_X509_PARTIAL_CHAIN) & ~ssl.VERIFY_X509_STRICT
-    return context
-
-
-def _load_cas(text: str) -> ssl.SSLContext:
+    """Trusts each CA of the text as the nodes do. Without a text, Python's defaults apply to the public CAs."""
     if not text:
         context = ssl.create_default_context()
         context.load_verify_locations(certifi.where())  # on macOS, Python doesn't see the system's CAs
         return context
     try:
-        return ssl.create_default_context(cadata=text.encode("ascii", "ignore").decode())
+        context = ssl.create_default_context(cadata=text.encode("ascii", "ignore").decode())
     except ssl.SSLError as error:
         raise ValueError("the CA has no certificate in PEM") from error
+    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN  # before 3.13, Python refuses an intermediate CA alone
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT  # since 3.13, Python refuses a CA without a key usage
+    return context

@@ -41,6 +41,8 @@ class JoinedPart(Part):
     does. Otherwise they could starve, as each attempt begins at the end of the key's queue.
     """
 
+    may_be_halved = False
+    """The calls of a rejected batch go alone. In halves, the second would wait for the locked keys of the first."""
     on_locked: Callable[[], None]
     """Is called before each attempt that has only locked lines."""
     max_answer_bytes: int = _MAX_ANSWER_BYTES

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
+from typing import ClassVar
 
 from ._answer import Answer, Row
 from ._call import Call
@@ -62,9 +63,9 @@ async def send_lines(sender: Sender, lines: list[Line], new_part: Callable[[], "
     except Failure as caught:
         failure, open_lines = caught, part.lines
     has_bad_line = failure.may_be_due_to_one_line() and not any([line.in_doubt for line in open_lines])
-    if not has_bad_line or len(open_lines) == 1:
+    if not has_bad_line or len(open_lines) == 1 or not part.may_be_halved:
         give_up(open_lines, failure)
-        return None if has_bad_line else failure
+        return None if has_bad_line or failure.is_locked_key() else failure
     middle = len(open_lines) // 2
     if stop := await send_lines(sender, open_lines[:middle], new_part):
         give_up(open_lines[middle:], as_unsent(stop))
@@ -89,6 +90,7 @@ def as_unsent(failure: Failure) -> Failure:
 class Part(Call):
     """Each attempt has the lines that are still open."""
 
+    may_be_halved: ClassVar[bool] = True
     lines: list[Line] = field(default_factory=list)
 
     def prepare_attempt(self) -> None:

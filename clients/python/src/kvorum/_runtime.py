@@ -58,7 +58,10 @@ class Runtime(ABC):
         """May be called from any thread. Returns False if the event loop has ended."""
 
     def when_dropped(self, function: Callable[[], None]) -> object:
-        """Calls the function when the event loop is collected as garbage, if the caller still keeps the result."""
+        """Calls the function when the event loop is collected as garbage.
+
+        The caller must keep the returned object. Otherwise the function is never called.
+        """
         return None
 
     @abstractmethod

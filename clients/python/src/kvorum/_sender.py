@@ -3,6 +3,7 @@
 import math
 import time
 from collections.abc import Callable
+from dataclasses import dataclass
 from functools import partial
 from typing import TypeVar
 
@@ -26,6 +27,13 @@ _MIN_ATTEMPT = 0.05  # an attempt with less time would only turn a refusal into 
 _TOKEN_RELOAD_INTERVAL = 10
 
 
+@dataclass(eq=False)
+class _KeyIsLocked(Exception):
+    """Makes a call give back its place and its writer before it waits for a locked key."""
+
+    failure: Failure
+
+
 class Sender:
     """Has the connections of one process, or of one event loop. Its methods raise `Failure`."""
 
@@ -36,6 +44,7 @@ class Sender:
         self.pool = Pool(cluster, runtime)
         self.places = Places(cluster.max_calls, runtime)
         self.rate_limited_until = -math.inf
+        self._lock_waits = Places(max(cluster.max_calls // 4, 1), runtime)
         self._writers = writers
         self._sleepers: set[Signal] = set()
 
@@ -47,11 +56,16 @@ class Sender:
         call.max_silence = min(max(call.time_left() / 3, 0.5), 4)
         if call.is_for_lock or call.is_watch:
             return await self._send_with_writer(call, read)
-        return await self.places.run(
-            self.time_to_start(call.deadline),
-            partial(self._send_with_writer, call, read),
-            otherwise=partial(self._send_without_place, call, read),
-        )
+        call.has_ordinary_place = True
+        try:
+            return await self.places.run(
+                self.time_to_start(call.deadline),
+                partial(self._send_with_writer, call, read),
+                otherwise=partial(self._send_without_place, call, read),
+            )
+        except _KeyIsLocked as locked:
+            failure = locked.failure
+        return await self._send_for_locked_key(call, read, failure)
 
     def time_to_start(self, deadline: float) -> float:
         """How long a call may wait behind others. A later start would likely end in doubt."""
@@ -93,6 +107,20 @@ class Sender:
         call.deadline = max(self.rate_limited_until, time.monotonic()) + self.cluster.timeout
         return await self.send(call, read)  # the calls before it were waiting for a rate limit
 
+    async def _send_for_locked_key(self, call: Call, read: Callable[[Answer], T], failure: Failure) -> T:
+        """Such calls share a quarter of the places, so that one locked key can't stop the calls for other keys."""
+
+        async def give_up() -> T:
+            raise failure
+
+        async def send_in_place() -> T:
+            send = partial(self._send_with_writer, call, read)
+            return await self.places.run(self.time_to_start(call.deadline), send, otherwise=give_up)
+
+        call.has_ordinary_place = False
+        call.query.pop("writer", None)
+        return await self._lock_waits.run(self.time_to_start(call.deadline), send_in_place, otherwise=give_up)
+
     async def _send_with_writer(self, call: Call, read: Callable[[Answer], T]) -> T:
         if call.is_repeatable() or self._writers.are_refused_in(call.keyspace):
             return await self._repeat(call, read)
@@ -109,10 +137,14 @@ class Sender:
     async def _repeat(self, call: Call, read: Callable[[Answer], T]) -> T:
         backoff = Backoff()
         endpoint = self.cluster.choose(call.not_before, call.deadline, call.leader)
+        failure: Failure | None = None
         try:
             while True:
                 self._check_usable(call)
                 call.prepare_attempt()
+                # A write in doubt must keep its writer's number, so it stays in its place.
+                if failure and call.waits_for_locked_key and call.has_ordinary_place and not call.in_doubt:
+                    raise _KeyIsLocked(failure)
                 try:
                     return await self.attempt(call, endpoint, read)
                 except Failure as caught:

@@ -1,4 +1,4 @@
-"""The writers of one process, by which a node recognises the repeat of a write."""
+"""The writers that a client has in one process, by which a node recognises the repeat of a write."""
 
 import itertools
 import math
@@ -15,7 +15,9 @@ _RETRY_INTERVAL = 60
 
 
 class Writers:
-    """All threads and event loops of a process share them, because a shard has room for only so many writers.
+    """All threads and event loops of the client share them, because a shard has room for only so many writers.
+
+    Clients don't share them: a process that is restored from a snapshot gets new writers by making a new client.
 
     A writer belongs to the call that has removed it from the list, which is one atomic step. An interrupt may lose a
     writer, but never gives one to two calls.

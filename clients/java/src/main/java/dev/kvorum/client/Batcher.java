@@ -118,8 +118,7 @@ final class Batcher {
   }
 
   private void startThreads() {
-    while (startingSenders < queue.dueLanes()
-        && startingSenders + senders.size() < calls.transport().connectionsMax()) {
+    while (startingSenders < queue.dueLanes() && startingSenders + senders.size() < sendersMax()) {
       if (!tryStart(this::sendWhileDue)) {
         if (startingSenders + senders.size() == 0) { // else another sender takes the calls later
           stranded.addAll(queue.dropAll(call -> true));
@@ -132,6 +131,11 @@ final class Batcher {
     if (!isTicking && queue.waitingCalls() > 0) {
       isTicking = tryStart(this::tickWhileCallsWait);
     }
+  }
+
+  /** A sender that is queued for a locked key has no connection, so another may take its place. */
+  private int sendersMax() {
+    return calls.transport().connectionsMax() + calls.transport().callsQueuedForLocks();
   }
 
   /** The error must not reach a caller, as its call is queued and might still be sent. */
@@ -197,7 +201,11 @@ final class Batcher {
     }
   }
 
-  /** Calls that must go alone after all don't go one after the other, as one may be slow. */
+  /**
+   * Sends the calls as one batch. If that is rejected for being a batch, each call needs its own
+   * request. Blocking calls then send it on their own threads, and asynchronous ones return to the
+   * queue, so that a slow call doesn't hold up the others.
+   */
   private void sendJoined(Batch batch) {
     boolean isBlocking = batch.lane.id.isBlocking();
     List<QueuedCall> alone =

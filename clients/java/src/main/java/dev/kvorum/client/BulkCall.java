@@ -99,6 +99,7 @@ final class BulkCall {
     }
     try (Call call = calls.transport().begin(deadlineNanos)) {
       call.follow(batch.get(0).route);
+      call.limitLockWaits();
       repeatUntilEnded(call);
     } catch (CallFailedException neverSent) {
       batch.forEach(call -> call.end(neverSent, 0));
@@ -215,7 +216,11 @@ final class BulkCall {
         line.call.end(reply, line.attempts);
         line.isOpen = false;
       }
-      case AGAIN -> call.avoidLastNode();
+      case AGAIN -> {
+        if (!line.isLocked()) {
+          call.avoidLastNode();
+        }
+      }
       case AGAIN_WITHOUT_WRITER -> {}
       case NOT_DONE, UNKNOWN -> fail(line);
     }

@@ -129,6 +129,9 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
       try (Call call = transport.begin(deadlineNanos)) {
         call.tell(listener);
         call.follow(route);
+        if (begun.subject().key().isPresent()) {
+          call.limitLockWaits();
+        }
         if (begun.rateLimitWait() != RateLimitWait.WITHIN_TIMEOUT) {
           call.endAtRateLimit();
         }

@@ -69,9 +69,15 @@ final class Lane {
     }
 
     /**
-     * Whether a sender makes a plain request of it. A blocking call would be sent by its own
-     * thread, and the lane would not know when it ends. Only a batch learns soon that its key is
-     * locked, so a row of plain requests for locked keys would make the lane ever more patient.
+     * Returns whether the sender sends the call as a plain request instead of a batch. It does so
+     * for a call that can't be joined, and usually for an asynchronous call that is alone.
+     *
+     * <p>A blocking call goes as a batch even if it is alone. Its own thread would send the plain
+     * request, so the lane would not learn when it ends.
+     *
+     * <p>After several unanswered requests, an asynchronous call goes as a batch too. Those
+     * requests may be waiting for locked keys, and each makes the lane wait longer. A batch is told
+     * of a lock quickly, and then leaves the lane.
      */
     boolean isSingleRequest() {
       return !lane.id.isJoinable()

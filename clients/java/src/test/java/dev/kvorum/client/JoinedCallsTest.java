@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -51,6 +52,7 @@ class JoinedCallsTest {
   private final ScriptedNode one = new ScriptedNode(request -> answer(request, 1));
   private final ScriptedNode two = new ScriptedNode(request -> answer(request, 2));
   private final Map<Thread, CallListener.Event> events = new ConcurrentHashMap<>();
+  private final AtomicBoolean hasReportedLock = new AtomicBoolean();
   private volatile int frozen;
   private Transport transport;
   private Keyspace shop;
@@ -127,6 +129,13 @@ class JoinedCallsTest {
     Call other = transport.begin(System.nanoTime() + MINUTE.toNanos());
     await(() -> !transport.hasSpareConnections());
     other.close();
+  }
+
+  @Test
+  void theRepeatForALockedKeyGoesToTheLeaderAgain() {
+    connect(8);
+    await(() -> servedBy(LOW) == 1 && servedBy(HIGH) == 2);
+    assertEquals(1, shop.put(LOW + "contended", "x").unsigned());
   }
 
   @Test
@@ -272,6 +281,9 @@ class JoinedCallsTest {
     }
     if (node == 1 && request.line().contains("elsewhere")) {
       return problem(503, "busy");
+    }
+    if (request.line().contains("contended") && !hasReportedLock.getAndSet(true)) {
+      return problem(503, "in-transaction", "Retry-After: 1");
     }
     if (waitsForLock(request)) {
       unlocked.join();

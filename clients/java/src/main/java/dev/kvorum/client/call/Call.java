@@ -10,18 +10,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One request with all its attempts. It holds a slot of its {@link Transport}, and perhaps a
- * writer, until it is closed. One thread uses it.
+ * writer, until it is closed. It gives up the slot while it waits for a place among the {@link
+ * LockWaits}. One thread uses it.
  */
 public final class Call implements AutoCloseable {
   private final Transport transport;
+  private final long deadlineNanos;
   private final Backoff backoff;
   private final Exchanges exchanges;
   private @Nullable Writer writer;
   private String requestId = "";
   private Predicate<Failure> isWorthRepeating = failure -> true;
+  private boolean limitsLockWaits;
+  private boolean hasSlot = true;
+  private boolean hasLockPlace;
 
   Call(Transport transport, long deadlineNanos, Holds holds) {
     this.transport = transport;
+    this.deadlineNanos = deadlineNanos;
     backoff = new Backoff(deadlineNanos);
     exchanges = new Exchanges(transport, backoff, deadlineNanos, holds);
   }
@@ -113,13 +119,40 @@ public final class Call implements AutoCloseable {
     exchanges.endAtRateLimit();
   }
 
+  /** From now on the call needs a place among the {@link LockWaits} once it has met a lock. */
+  public void limitLockWaits() {
+    limitsLockWaits = true;
+  }
+
   /** Returns false if the call must end: its time is over, or it is interrupted or closed. */
   public boolean pauseAfter(Failure failure) {
-    boolean goesOn = backoff.pause() && !transport.isClosed();
+    boolean goesOn = takeLockPlaceIfNeeded() && backoff.pause() && !transport.isClosed();
     if (goesOn) {
       ClientLog.debug("Retrying after: " + failure.reason());
     }
     return goesOn;
+  }
+
+  /** Returns false if the call has got no place, or has not got its slot back. */
+  private boolean takeLockPlaceIfNeeded() {
+    if (!limitsLockWaits || hasLockPlace || !exchanges.hasMetLock()) {
+      return true;
+    }
+    try {
+      hasLockPlace = transport.lockWaits.tryEnter();
+      if (!hasLockPlace) {
+        transport.releaseSlot();
+        hasSlot = false;
+        // A quarter of the time is kept for the attempt, whose answer must not come too late.
+        long untilNanos = deadlineNanos - (deadlineNanos - System.nanoTime()) / 4;
+        hasLockPlace = transport.lockWaits.enterBefore(untilNanos);
+        hasSlot = hasLockPlace && transport.takeSlotBefore(untilNanos);
+      }
+      return hasSlot;
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   /** Sends the next attempt elsewhere, if it can: the node has refused a line of a batch. */
@@ -157,7 +190,11 @@ public final class Call implements AutoCloseable {
     if (writer != null) {
       transport.writers().giveBack(writer);
     }
-    exchanges.end();
-    transport.end();
+    if (hasSlot) {
+      transport.releaseSlot();
+    }
+    if (hasLockPlace) {
+      transport.lockWaits.leave();
+    }
   }
 }

@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /** Makes the single attempts of one {@link Call}, each over a connection of the pool. */
@@ -32,7 +31,6 @@ final class Exchanges {
   private final long deadlineNanos;
   private final LongSupplier wallMillis;
   private final Holds holds;
-  private final AtomicInteger callsAtLocks;
 
   private int count;
   private boolean hasMetLock;
@@ -54,7 +52,6 @@ final class Exchanges {
     settings = transport.settings;
     pool = transport.pool;
     wallMillis = transport.wallMillis;
-    callsAtLocks = transport.callsAtLocks;
     foreignAnswersLeft = transport.foreignAnswersMax;
     this.backoff = backoff;
     this.deadlineNanos = deadlineNanos;
@@ -85,18 +82,14 @@ final class Exchanges {
         : holds.firstToEnd(hold -> hold.failure().isRateLimit());
   }
 
+  /** The node that has reported the lock is healthy, so it may get the next attempt too. */
   void noteLockedKey() {
-    if (!hasMetLock) {
-      hasMetLock = true;
-      callsAtLocks.incrementAndGet();
-    }
+    hasMetLock = true;
+    lastNode = Routes.UNKNOWN_NODE;
   }
 
-  /** No attempt follows. */
-  void end() {
-    if (hasMetLock) {
-      callsAtLocks.decrementAndGet();
-    }
+  boolean hasMetLock() {
+    return hasMetLock;
   }
 
   void avoidLast() {
@@ -213,8 +206,10 @@ final class Exchanges {
     try {
       String token = token();
       Request timed = limit(connection, request, mode);
-      // Not always: a call that is slow wherever it goes must get its answer.
-      boolean isAbortable = route.isPresent() && mode == Mode.REPEATABLE && count <= ABORTS_MAX;
+      // Not always: a call that is slow wherever it goes must get its answer. So must one that
+      // waits for a lock, as giving it up would put its outcome in doubt.
+      boolean isAbortable =
+          route.isPresent() && mode == Mode.REPEATABLE && count <= ABORTS_MAX && !hasMetLock;
       if (isAbortable) {
         route.get().beginAbortable(connection);
       }
@@ -315,7 +310,8 @@ final class Exchanges {
       foreignAnswersLeft--;
       end = end == AttemptEnd.UNTRUSTED ? AttemptEnd.LOST : AttemptEnd.REFUSED;
     }
-    if (end == AttemptEnd.REFUSED || end == AttemptEnd.LOST) {
+    // The repeat for a locked key waits in the node's queue, so it needs no Retry-After either.
+    if ((end == AttemptEnd.REFUSED || end == AttemptEnd.LOST) && !failure.isLockedKey()) {
       failure.retryAfter().ifPresent(time -> holds.add(address, time, failure));
       avoid(address, failure.retryAfter().orElse(AVOID_REFUSING));
     }

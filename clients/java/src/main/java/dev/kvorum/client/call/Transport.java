@@ -10,7 +10,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /** What the calls of one client share. Making one opens nothing. Thread-safe. */
@@ -26,10 +25,12 @@ public final class Transport implements AutoCloseable {
   /** How many final answers that are not a node's a call passes over, for another endpoint. */
   final int foreignAnswersMax;
 
-  /** How many of the calls under way have met a locked key. */
-  final AtomicInteger callsAtLocks = new AtomicInteger();
+  final LockWaits lockWaits;
 
-  /** One for each call under way. So they bound connections and writers. */
+  /**
+   * One for each call under way that is not queued in {@link #lockWaits}. They bound the
+   * connections.
+   */
   private final Semaphore slots;
 
   private final Set<Runnable> closeActions = ConcurrentHashMap.newKeySet();
@@ -63,6 +64,7 @@ public final class Transport implements AutoCloseable {
     this.writers = writers;
     this.pool = pool;
     slots = new Semaphore(settings.connectionsMax(), true);
+    lockWaits = new LockWaits(settings.connectionsMax());
   }
 
   /**
@@ -99,8 +101,7 @@ public final class Transport implements AutoCloseable {
       throw new CallFailedException(CLOSED);
     }
     try {
-      long nanos = deadlineNanos - System.nanoTime();
-      if (nanos <= 0 || !slots.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
+      if (!takeSlotBefore(deadlineNanos)) {
         throw new CallFailedException("the timeout has passed before a connection was free");
       }
       return new Call(this, deadlineNanos, holds);
@@ -110,16 +111,29 @@ public final class Transport implements AutoCloseable {
     }
   }
 
-  /** Whether more than half of the connections are free, of those that wait for no locked key. */
+  /**
+   * Returns whether more than half of the connections are free. Connections on which calls wait for
+   * locked keys are left out of the count.
+   */
   public boolean hasSpareConnections() {
-    return slots.availablePermits() > (connectionsMax() - callsAtLocks.get()) / 2;
+    return slots.availablePermits() > (connectionsMax() - lockWaits.placesTaken()) / 2;
+  }
+
+  /** Returns how many calls have met a locked key and now wait without a connection. */
+  public int callsQueuedForLocks() {
+    return lockWaits.queued();
   }
 
   public int connectionsMax() {
     return settings.connectionsMax();
   }
 
-  void end() {
+  boolean takeSlotBefore(long untilNanos) throws InterruptedException {
+    long nanos = untilNanos - System.nanoTime();
+    return nanos > 0 && slots.tryAcquire(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  void releaseSlot() {
     slots.release();
   }
 

@@ -230,7 +230,7 @@ class CallQueueTest {
     var random = new Random(1);
     for (int i = 0; i < 1000; i++) {
       Operation put = put("k" + i, 1);
-      long timeout = 1 + random.nextInt(1000);
+      long timeout = 1L + random.nextInt(1000);
       assertTrue(queue.offer(call(put, begun(put, random.nextInt(100) - timeout, timeout))));
     }
     int batches = 0;

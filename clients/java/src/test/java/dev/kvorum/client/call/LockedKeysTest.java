@@ -90,12 +90,13 @@ class LockedKeysTest {
               .maxConnections(1)
               .build()
               .keyspace("shop");
-      shop.async().put("held", "x");
+      var ahead = shop.async().put("held", "x");
       while (first.requests.isEmpty()) {
         Thread.sleep(1);
       }
       var joined = List.of(shop.async().put("locked1", "x"), shop.async().put("locked2", "x"));
       held.complete(ok(1, ""));
+      ahead.join();
       joined.forEach(CompletableFuture::join);
       assertEquals(List.of(3, 0), List.of(first.requests.size(), second.requests.size()));
     }

@@ -84,8 +84,8 @@ class ExtremeValuesLiveTest {
 
   /** The other test has given the operator all values that the current CRDs accept. */
   @Test
-  void withTheLaxerCrdsOfAnEarlierRelease(LiveCluster healthy, K3s.Server server, @TempDir Path folder)
-      throws Exception {
+  void withTheLaxerCrdsOfAnEarlierRelease(
+      LiveCluster healthy, K3s.Server server, @TempDir Path folder) throws Exception {
     List<ExtremeValue> refusedNow =
         cases.stream().filter(each -> RawResource.refusal(healthy, each).isPresent()).toList();
     ReleasedCrds.install(server, healthy, ReleasedFiles.FIFTH.extract(folder));

@@ -94,6 +94,11 @@ public final class ClusterClock implements Clock {
   }
 
   @Override
+  public long sleptNanos() {
+    return absences.sleptNanos();
+  }
+
+  @Override
   public AbsenceWatch away() {
     return absences;
   }

@@ -71,7 +71,7 @@ public final class VersionClock implements Runnable {
   /** The latest guessed date that was accepted; 0 before the first. */
   private long guessMillis;
 
-  /** When a guess was last looked at, by the monotonic clock. */
+  /** When a guess was last looked at, by {@link #uptimeNanos}. */
   private long guessedAtMillis;
 
   /** The time that the limit has to get above. */
@@ -89,12 +89,12 @@ public final class VersionClock implements Runnable {
     this.dateCheck = dateCheck;
     this.mayStoreMeeting = mayStoreMeeting;
     file = new MetaFile<>(disk, FILE, Limit.class, Set.of(ChecksumStatus.WHOLE));
-    hybridClock = new HybridClock(clock.nanos());
+    hybridClock = new HybridClock(uptimeNanos());
     Limit stored = file.read().orElse(new Limit(0, 0));
     if (Version.isValidTime(stored.below())) {
       limit = stored.below();
       storedMeetingMillis = stored.meetingMillis();
-      hybridClock.observe(limit, clock.nanos());
+      hybridClock.observe(limit, uptimeNanos());
     } else {
       LOG.log(
           System.Logger.Level.WARNING,
@@ -110,7 +110,7 @@ public final class VersionClock implements Runnable {
     } else if (guessMillis != 0) {
       advanceGuess(date()); // so that idle time doesn't add up to room for a jump
     }
-    return hybridClock.read(clock.nanos());
+    return hybridClock.read(uptimeNanos());
   }
 
   /** The milliseconds since 1970 of its time, which may be ahead of the date. */
@@ -143,13 +143,13 @@ public final class VersionClock implements Runnable {
 
   /** A version or another node has this time, which may be ahead of the date. */
   synchronized void observe(long time) {
-    hybridClock.observe(time, clock.nanos());
+    hybridClock.observe(time, uptimeNanos());
   }
 
   private synchronized long nextTime(long above) {
     observe(above);
     followDate();
-    return hybridClock.next(clock.nanos());
+    return hybridClock.next(uptimeNanos());
   }
 
   /** Clocks that are ahead run at half speed, so they are midway to the meeting date. */
@@ -163,7 +163,7 @@ public final class VersionClock implements Runnable {
         date = Math.min(date, guessMillis);
       }
       long midway = hasCountedDowntime ? date : (date + storedMeetingMillis) / 2;
-      hybridClock.observeDate(Math.max(date, midway), clock.nanos());
+      hybridClock.observeDate(Math.max(date, midway), uptimeNanos());
       hasCountedDowntime = isAgreed;
     }
   }
@@ -176,11 +176,16 @@ public final class VersionClock implements Runnable {
 
   /** Takes the first guess whole, and later ones at up to double speed, so no jump spreads. */
   private void advanceGuess(long date) {
-    long now = TimeUnit.NANOSECONDS.toMillis(clock.nanos());
+    long now = TimeUnit.NANOSECONDS.toMillis(uptimeNanos());
     long elapsed = Math.max(0, now - guessedAtMillis);
     guessMillis =
         guessMillis == 0 ? date : Math.clamp(date, guessMillis, guessMillis + 2 * elapsed);
     guessedAtMillis = now;
+  }
+
+  /** The clocks of the other nodes go on while this machine sleeps (rule A32). */
+  private long uptimeNanos() {
+    return clock.nanos() + clock.sleptNanos();
   }
 
   private boolean mayWait(long deadlineNanos) {

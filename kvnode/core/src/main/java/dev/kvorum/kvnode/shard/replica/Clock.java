@@ -22,7 +22,7 @@ public interface Clock {
     return wallMillis();
   }
 
-  /** Grows by the length of each sleep of the machine. Reading it is slow. */
+  /** Grows by the length of each sleep of the machine. The system's clock is slow to read it. */
   default long sleptNanos() {
     return 0;
   }

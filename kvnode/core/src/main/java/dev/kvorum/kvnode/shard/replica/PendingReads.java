@@ -44,6 +44,7 @@ public final class PendingReads {
    */
   record Request(long askedAtNanos, List<PendingRead> reads) {}
 
+  private final Predicate<ReadResult.Lease> hasTimeLeft;
   private List<PendingRead> gathering = new ArrayList<>();
 
   /** Oldest first, with consecutive tokens up to {@link #token}. */
@@ -64,18 +65,20 @@ public final class PendingReads {
    * @param lastToken random for each start, so that the tokens of two starts don't meet. Otherwise
    *     the replica restarts, the answer to an earlier read request arrives late, and a new read is
    *     granted at an index that is too old
+   * @param hasTimeLeft knows of sleeps, which the core doesn't. A lease from before a sleep would
+   *     make the state look fresh to later stale reads
    */
-  PendingReads(long nowNanos, long lastToken) {
+  PendingReads(long nowNanos, long lastToken, Predicate<ReadResult.Lease> hasTimeLeft) {
+    this.hasTimeLeft = hasTimeLeft;
     freshAsOfNanos = nowNanos - NEVER_NANOS;
     token = lastToken;
   }
 
   void add(PendingRead read, RaftCore core, long nowNanos) {
     size++;
-    long leaseUntil = core.leaseUntilNanos();
-    if (read.proof() == PendingRead.Proof.LEASE && leaseUntil - nowNanos > 0) {
-      provenByLease(core.commit(), nowNanos, new ReadResult.Lease(leaseUntil, core.leaseTerm()))
-          .add(read);
+    var lease = new ReadResult.Lease(core.leaseUntilNanos(), core.leaseTerm());
+    if (read.proof() == PendingRead.Proof.LEASE && hasTimeLeft.test(lease)) {
+      provenByLease(core.commit(), nowNanos, lease).add(read);
     } else {
       gathering.add(read);
     }

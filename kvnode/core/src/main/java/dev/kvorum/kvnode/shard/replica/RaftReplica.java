@@ -179,9 +179,8 @@ public final class RaftReplica {
 
   /** Whether the lease of a granted read is still valid. Called after the engine was read. */
   public boolean isLeaseValid(ReadResult.Lease lease) {
-    long leaseNanos = options.raft().leaseNanos();
     return published.leaseTerm() == lease.term()
-        && context.clock().nanosSince(lease.untilNanos() - leaseNanos) < leaseNanos;
+        && lease.hasTimeLeft(context.clock(), options.raft().leaseNanos());
   }
 
   /** The number of writes and reads that wait: for a turn, for a majority, or for a read index. */

@@ -20,7 +20,13 @@ public sealed interface ReadResult {
    *     transferred
    * @param term in which the lease was held
    */
-  record Lease(long untilNanos, long term) {}
+  record Lease(long untilNanos, long term) {
+
+    /** Counts the time that the monotonic clock has missed too (safety rule A32). */
+    boolean hasTimeLeft(Clock clock, long lengthNanos) {
+      return clock.nanosSince(untilNanos - lengthNanos) < lengthNanos;
+    }
+  }
 
   record Refused(Outcome.Refusal why) implements ReadResult {}
 }

@@ -96,7 +96,11 @@ final class ReplicaDriver {
             incoming, notices, compactor, applier, machine, core, now, this::restored);
     traced = new TracedWrites(options, context, core);
     proposals = new Proposals(options, context, machine, core, traced);
-    reads = new PendingReads(now, new SplittableRandom(options.seed()).nextLong());
+    reads =
+        new PendingReads(
+            now,
+            new SplittableRandom(options.seed()).nextLong(),
+            lease -> lease.hasTimeLeft(context.clock(), options.raft().leaseNanos()));
     hold = new WriteHold(core, machine, proposals, reads, context.limits().queuedMax());
     lockQueue = new LockQueue(machine, core, hold, context);
     lastTick = now;

@@ -93,6 +93,17 @@ class VersionClockTest {
   }
 
   @Test
+  void aSleepCountsWhileTheDateIsOnlyAGuess() throws Exception {
+    var guessing = new FakeClock();
+    var versions = open(guessing);
+    Thread writer = Thread.ofPlatform().daemon().start(versions);
+    versions.next(0, 5, HOUR).orElseThrow();
+    guessing.sleepMillis(600_000);
+    assertEquals(guessing.wallMillis(), Version.millisOf(versions.next(0, 5, HOUR).orElseThrow()));
+    stop(versions, writer);
+  }
+
+  @Test
   void aDiskThatHangsHoldsNoWriteBeyondItsDeadline() throws Exception {
     var withoutWriter = open(Clock.SYSTEM);
     assertTrue(withoutWriter.next(0, 5, System.nanoTime() + 20_000_000).isEmpty());

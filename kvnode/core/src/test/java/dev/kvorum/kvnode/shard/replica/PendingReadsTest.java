@@ -25,7 +25,7 @@ class PendingReadsTest {
   private static final ReadResult BY_ROUND = new ReadResult.Granted(Optional.empty());
   private static final ReadResult NO_LEADER = new ReadResult.Refused(new Outcome.NoLeader());
 
-  private final PendingReads reads = new PendingReads(0, LAST_TOKEN);
+  private final PendingReads reads = new PendingReads(0, LAST_TOKEN, lease -> lease.term() != 0);
   private RaftCore follower;
 
   /** A follower of replica 2; each read index request to the leader shows as a message. */
@@ -231,7 +231,7 @@ class PendingReadsTest {
   void everyReadCompletesExactlyOnceUnderRandomEvents() {
     for (long seed = 0; seed < 200; seed++) {
       var random = new SplittableRandom(seed);
-      var any = new PendingReads(0, 0);
+      var any = new PendingReads(0, 0, _ -> true);
       List<List<ReadResult>> all = new ArrayList<>();
       for (int i = 0; i < 100; i++) {
         switch (random.nextInt(8)) {

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node does when it runs again after a pause or a sleep. */
 @Tag("gate")
@@ -227,10 +228,29 @@ class AbsenceRulesTest {
   }
 
   @Test
-  void ruleA32_theLaterLeaderlessWriteWinsAfterASleep() {
+  void ruleA32_aLeaseFromBeforeASleepMakesNoStaleReadLookFresh() {
+    SimNode laptop = cluster.leaderOf(cluster.owner(bytes("k")));
+    cluster.write(laptop, Commands.put("k", "old"));
+    assertEquals("old", valueOf(read(laptop, DEFAULT_KEYSPACE, "k", Consistency.LINEARIZABLE)));
+    cluster.isolate(laptop);
+    Way.SLEEP.leave(laptop, 30_000);
+    assertInstanceOf(
+        Outcome.Refusal.class, read(laptop, DEFAULT_KEYSPACE, "k", new Consistency.Lease()));
+
+    var bounded = new Consistency.Stale(Optional.of(Duration.ofSeconds(20)));
+    assertInstanceOf(Outcome.Refusal.class, read(laptop, DEFAULT_KEYSPACE, "k", bounded));
+  }
+
+  /** Versions are ahead of the date after a wrong date was corrected. */
+  @ParameterizedTest
+  @ValueSource(longs = {0, 60 * MINUTE})
+  void ruleA32_theLaterLeaderlessWriteWinsAfterASleep(long versionsAheadMillis) {
     cluster.createKeyspace("carts", 1, KeyspaceMode.LEADERLESS, _ -> true);
     cluster.until("it serves", () -> cluster.isServing("carts"));
-    cluster.pass(2_000);
+    cluster.nodes().forEach(node -> node.clock().jump(versionsAheadMillis));
+    cluster.pass(10_000);
+    cluster.nodes().forEach(node -> node.clock().set());
+    cluster.pass(10_000);
     SimNode laptop = cluster.node(2);
     cluster.isolate(laptop);
     Way.SLEEP.leave(laptop, 2 * MINUTE);

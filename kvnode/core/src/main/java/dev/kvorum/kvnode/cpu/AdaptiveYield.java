@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Lets other threads run first, so that their work joins this thread's next batch. It stops doing
- * so while yields are slow: then threads that never wait have the processors, such as the compilers
- * of a starting JVM, and each yield costs a request one of their time slices. Used by one thread.
+ * Lets other threads run first, so that their work joins this thread's next batch. It does so only
+ * after large batches: for a single caller there is nothing to join, and a yield is one more thread
+ * switch. It also stops while yields are slow: then threads that never wait have the processors,
+ * such as the compilers of a starting JVM, and each yield costs a request one of their time slices.
+ * Used by one thread.
  */
 public final class AdaptiveYield {
 
@@ -20,8 +22,14 @@ public final class AdaptiveYield {
 
   private static final int SAMPLES = 8;
 
+  /** The requests of a single caller and some heartbeats make no batch of this size. */
+  static final int LARGE_BATCH = 4;
+
+  static final int YIELDS_AFTER_A_LARGE_BATCH = 32;
+
   private final LongSupplier clock;
   private final Runnable yielding;
+  private int yieldsLeft;
   private long averageNanos;
   private long pausedUntilNanos;
 
@@ -35,7 +43,18 @@ public final class AdaptiveYield {
     pausedUntilNanos = clock.getAsLong();
   }
 
+  /** The thread has had so many messages, appends or requests at once. */
+  public void noteBatch(int size) {
+    if (size >= LARGE_BATCH) {
+      yieldsLeft = YIELDS_AFTER_A_LARGE_BATCH;
+    }
+  }
+
   public void run() {
+    if (yieldsLeft == 0) {
+      return;
+    }
+    yieldsLeft--;
     long began = clock.getAsLong();
     if (began - pausedUntilNanos < 0) {
       return;

@@ -66,7 +66,9 @@ public final class WalWriter implements Runnable {
   private int doWork() {
     duty.lock();
     try {
-      return wal.doWork(System.nanoTime());
+      int work = wal.doWork(System.nanoTime());
+      adaptiveYield.noteBatch(work);
+      return work;
     } finally {
       duty.unlock();
     }

@@ -44,6 +44,7 @@ final class Connection {
       // (measured: 35 to 64 of 64 requests in flight instead of 12 to 26).
       adaptiveYield.run();
       sendQueue.drain(writer::add);
+      adaptiveYield.noteBatch(writer.size());
       while (!writer.isEmpty() && !writer.isFinished()) {
         write(writer.assemble());
         sendQueue.release(writer.takenBytes());

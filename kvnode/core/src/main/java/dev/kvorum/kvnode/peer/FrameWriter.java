@@ -34,6 +34,11 @@ final class FrameWriter {
     (item.isLowPriority() ? lowPriority : urgent).add(item);
   }
 
+  /** The number of messages that wait. */
+  int size() {
+    return urgent.size() + lowPriority.size();
+  }
+
   boolean isEmpty() {
     return urgent.isEmpty() && lowPriority.isEmpty();
   }

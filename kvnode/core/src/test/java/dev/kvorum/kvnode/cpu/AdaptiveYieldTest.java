@@ -12,6 +12,7 @@ class AdaptiveYieldTest {
   private long now = -1_000_000_000;
   private long yieldNanos;
   private int yields;
+  private int batchSize = AdaptiveYield.LARGE_BATCH;
   private final AdaptiveYield adaptive =
       new AdaptiveYield(
           () -> now,
@@ -41,10 +42,19 @@ class AdaptiveYieldTest {
     assertEquals(100, yieldsOf(100, 0));
   }
 
+  @Test
+  void aThreadYieldsOnlyForAWhileAfterALargeBatch() {
+    batchSize = AdaptiveYield.LARGE_BATCH - 1;
+    assertEquals(0, yieldsOf(100, 0));
+    adaptive.noteBatch(AdaptiveYield.LARGE_BATCH);
+    assertEquals(AdaptiveYield.YIELDS_AFTER_A_LARGE_BATCH, yieldsOf(100, 0));
+  }
+
   private int yieldsOf(int calls, long nanosEach) {
     yields = 0;
     yieldNanos = nanosEach;
     for (int call = 0; call < calls; call++) {
+      adaptive.noteBatch(batchSize);
       adaptive.run();
     }
     return yields;

@@ -152,6 +152,7 @@ final class ReplicaThread implements Runnable, Wakeup {
       adaptiveYield.run();
       runTasks();
       int given = replicaTurns.giveWoken(woken);
+      adaptiveYield.noteBatch(Math.max(given, replicaTurns.requestsOfLastWoken()));
       afterTurns.run();
       long now = clock.nanos();
       long nextTick = lastTick + (replicaTurns.areAtRest() ? TICK_AT_REST_NANOS : TICK_NANOS);

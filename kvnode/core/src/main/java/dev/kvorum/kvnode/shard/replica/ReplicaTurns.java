@@ -33,6 +33,8 @@ public final class ReplicaTurns {
   private final Set<RaftReplica> turnedSinceTick = new HashSet<>();
   private int visited;
 
+  private int requestsOfLastWoken;
+
   /** The replicas know of the present work's stall up to this time. */
   private long stallsFromNanos;
 
@@ -82,12 +84,14 @@ public final class ReplicaTurns {
    */
   int giveWoken(Queue<RaftReplica> woken) {
     beginWork();
+    requestsOfLastWoken = 0;
     // At least one: a replica may have been woken before it was removed as the last.
     for (int most = Math.max(1, replicas.size()); most > 0; most--) {
       RaftReplica replica = woken.poll();
       if (replica == null) {
         break;
       }
+      requestsOfLastWoken += replica.queued();
       decide(replica);
       turned.add(replica);
       turnedSinceTick.add(replica);
@@ -96,6 +100,11 @@ public final class ReplicaTurns {
     int given = turned.size();
     turned.clear();
     return given;
+  }
+
+  /** The requests that have waited at the replicas of the last {@link #giveWoken}. */
+  int requestsOfLastWoken() {
+    return requestsOfLastWoken;
   }
 
   /**

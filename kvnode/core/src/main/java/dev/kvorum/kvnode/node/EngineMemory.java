@@ -18,6 +18,7 @@ final class EngineMemory {
   private static final long ROW_CACHE_BYTES_MAX = 16 << 20;
 
   private static final long JOINED_BATCHES_BYTES_MAX = 4 << 20;
+  private static final long KEY_FILTERS_BYTES_MAX = 32 << 20;
   private static final int ROW_PARTS = 8;
   private static final int GAP_PARTS = 1;
   private static final int BLOCK_PARTS = 1;
@@ -36,12 +37,14 @@ final class EngineMemory {
   private final HeapAccount account;
   private final long partBytes;
   private final MemoryShare writeBuffers;
+  private final MemoryShare keyFilters;
   private final AtomicInteger bufferedStores = new AtomicInteger();
 
   EngineMemory(HeapBudget heap, long writeBufferBytes) {
     account = heap.account(HeapShare.ENGINE_BUFFERS);
     partBytes = account.guaranteedBytes() / 16;
     writeBuffers = borrowing(WRITE_BUFFER_PARTS, writeBufferBytes);
+    keyFilters = borrowing(0, KEY_FILTERS_BYTES_MAX).remainder();
   }
 
   /** For the row cache of one replica. */
@@ -63,6 +66,11 @@ final class EngineMemory {
   /** RocksDB does without it when the heap is short. */
   MemoryShare joinedBatches() {
     return borrowing(0, JOINED_BATCHES_BYTES_MAX);
+  }
+
+  /** For the key filters of all replicas, which do without them when the heap is short. */
+  MemoryShare keyFilters() {
+    return keyFilters;
   }
 
   LevelDbTables.Memory levelDb() {

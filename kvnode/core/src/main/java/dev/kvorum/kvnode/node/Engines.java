@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.MemoryShare;
+import dev.kvorum.kvnode.engine.NewKeysEngine;
 import dev.kvorum.kvnode.engine.buffered.BufferedStore;
 import dev.kvorum.kvnode.engine.buffered.TableLibrary;
 import dev.kvorum.kvnode.engine.disk.Directories;
@@ -41,7 +42,7 @@ final class Engines implements AutoCloseable {
   /** Memory is divided among at least this many replicas, since more may come. */
   private static final int REPLICAS_EXPECTED = 8;
 
-  private record Caches(CachedEngine rows, GapSkippingEngine gaps) {}
+  private record Caches(CachedEngine rows, NewKeysEngine newKeys, GapSkippingEngine gaps) {}
 
   private final Map<Long, Caches> openReplicas = new ConcurrentHashMap<>();
   private final EngineMemory memory;
@@ -101,9 +102,10 @@ final class Engines implements AutoCloseable {
       case MEMORY -> engine; // its gets are hash lookups already, and it keeps no deletions
       case ROCKSDB, LMDB, LEVELDB -> {
         var gaps = new GapSkippingEngine(engine, memory.gaps(this::replicasExpected));
+        var newKeys = new NewKeysEngine(gaps, memory.keyFilters(), RowKind::isReadByKey);
         var rows =
-            new CachedEngine(gaps, memory.rows(this::replicasExpected), RowKind::isReadByKey);
-        openReplicas.put(replica, new Caches(rows, gaps));
+            new CachedEngine(newKeys, memory.rows(this::replicasExpected), RowKind::isReadByKey);
+        openReplicas.put(replica, new Caches(rows, newKeys, gaps));
         yield rows;
       }
     };
@@ -117,6 +119,7 @@ final class Engines implements AutoCloseable {
   void maintain() {
     for (Caches caches : openReplicas.values()) {
       caches.rows().trim();
+      caches.newKeys().trim();
       caches.gaps().trim();
     }
     stores.maintain(

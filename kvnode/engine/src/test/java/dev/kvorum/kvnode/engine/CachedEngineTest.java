@@ -92,19 +92,4 @@ class CachedEngineTest {
   private static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
   }
-
-  /** Counts the gets that reach the wrapped engine. */
-  private static final class CountingEngine extends DelegatingEngine {
-    private int gets;
-
-    CountingEngine(Engine engine) {
-      super(engine);
-    }
-
-    @Override
-    public Optional<byte[]> get(byte[] key) {
-      gets++;
-      return super.get(key);
-    }
-  }
 }

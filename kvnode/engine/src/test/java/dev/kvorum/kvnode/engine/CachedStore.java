@@ -3,13 +3,14 @@ package dev.kvorum.kvnode.engine;
 import dev.kvorum.kvnode.engine.gaps.GapSkippingEngine;
 import java.util.Set;
 
-/** Wraps each engine of another store with a row cache and gaps. */
+/** Wraps each engine of another store with a row cache, a key filter and gaps. */
 record CachedStore(EngineStore behind, long cacheBytesMax) implements EngineStore {
 
   @Override
   public Engine open(long replica) {
-    return new CachedEngine(
-        new GapSkippingEngine(behind.open(replica), MemoryShare.of(cacheBytesMax)), cacheBytesMax);
+    var gaps = new GapSkippingEngine(behind.open(replica), MemoryShare.of(cacheBytesMax));
+    var newKeys = new NewKeysEngine(gaps, MemoryShare.of(cacheBytesMax).remainder(), _ -> true);
+    return new CachedEngine(newKeys, cacheBytesMax);
   }
 
   @Override

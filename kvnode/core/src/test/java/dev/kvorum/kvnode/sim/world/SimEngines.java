@@ -6,9 +6,11 @@ import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
 import dev.kvorum.kvnode.engine.MemoryShare;
+import dev.kvorum.kvnode.engine.NewKeysEngine;
 import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.engine.gaps.GapSkippingEngine;
 import dev.kvorum.kvnode.node.EngineStores;
+import dev.kvorum.kvnode.shard.machine.RowKind;
 import dev.kvorum.kvnode.sim.Scenario;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -79,8 +81,10 @@ public final class SimEngines {
   }
 
   private static Engine cached(Engine engine) {
-    return new CachedEngine(
-        new GapSkippingEngine(engine, new MemoryShare(() -> CACHE_BYTES, _ -> {})), CACHE_BYTES);
+    var gaps = new GapSkippingEngine(engine, MemoryShare.of(CACHE_BYTES));
+    var newKeys =
+        new NewKeysEngine(gaps, MemoryShare.of(CACHE_BYTES).remainder(), RowKind::isReadByKey);
+    return new CachedEngine(newKeys, CACHE_BYTES);
   }
 
   public EngineDamage damage() {

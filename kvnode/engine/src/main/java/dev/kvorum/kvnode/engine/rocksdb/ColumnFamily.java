@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -33,6 +34,7 @@ final class ColumnFamily {
   private final ReferenceCount referenceCount = new ReferenceCount(this::closeNow);
   private final FamilyCompaction compaction;
   private final FamilyGrowth growth;
+  private final FillDetector fill = new FillDetector();
   private final GarbageEstimate garbage;
   private final LongAdder skippedVersions = new LongAdder();
   private volatile long appliedIndex;
@@ -107,6 +109,11 @@ final class ColumnFamily {
   }
 
   Optional<byte[]> get(ReadOptions options, byte[] storedKey) {
+    fill.read();
+    return lookUp(options, storedKey);
+  }
+
+  private Optional<byte[]> lookUp(ReadOptions options, byte[] storedKey) {
     try {
       return Optional.ofNullable(sharedDatabase.db().get(handle, options, storedKey));
     } catch (RocksDBException e) {
@@ -153,6 +160,7 @@ final class ColumnFamily {
 
   /** Reuses an idle iterator if it can. */
   BoundedIterator iterator(Snapshot snapshot, KeyRange range) {
+    fill.read();
     Optional<BoundedIterator> idle = sharedDatabase.idleIterators().take(this);
     if (idle.isPresent() && idle.get().tryReuse(snapshot, range)) {
       return idle.get();
@@ -163,7 +171,7 @@ final class ColumnFamily {
 
   void apply(Batch batch) {
     GarbageEstimate.Sample sample =
-        garbage.sample(batch, key -> get(sharedDatabase.reads(), StoredKey.of(key)));
+        garbage.sample(batch, key -> lookUp(sharedDatabase.reads(), StoredKey.of(key)));
     try (WriteBatch writes = new WriteBatch()) {
       add(batch, writes);
       writes.put(
@@ -177,6 +185,7 @@ final class ColumnFamily {
     appliedIndex = batch.appliedIndex();
     garbage.add(sample);
     growth.written(batch.changes().size(), sample.addedBytes());
+    fill.written(batch.changes().size(), sample);
     if (batch.isCold()) {
       growth.writtenCold(sample.addedBytes());
     }
@@ -219,11 +228,23 @@ final class ColumnFamily {
     long size = sizeBytes();
     long live = size + keptFreeBytes <= roomBytes ? size : liveBytes();
     long needed = size - live > size / GARBAGE_DIVISOR ? live : live + keptFreeBytes;
+    boolean wasFilling = fill.isFilling();
+    fill.endRound();
     try {
       compaction.adaptTo(needed - roomBytes);
-      compaction.unlessRunning(() -> growth.adaptTo(Math.min(size, pairBytes())));
+      compaction.unlessRunning(() -> growth.adaptTo(Math.min(size, pairBytes()), fill.isFilling()));
+      if (wasFilling && !fill.isFilling() && needed <= roomBytes) {
+        compaction.unlessRunning(this::beginFlush);
+      }
     } catch (RocksDBException e) {
       throw failure("changing", e);
+    }
+  }
+
+  /** The large memtable of a filling would slow the first reads, and displace those of others. */
+  private void beginFlush() throws RocksDBException {
+    try (var options = new FlushOptions()) {
+      sharedDatabase.db().flush(options.setWaitForFlush(false).setAllowWriteStall(true), handle);
     }
   }
 

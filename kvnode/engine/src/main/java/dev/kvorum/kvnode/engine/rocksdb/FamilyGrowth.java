@@ -9,7 +9,8 @@ import org.rocksdb.RocksDBException;
  * Lets a large family of large values flush and compact less often. With small memtables and few
  * sorted runs, each byte of a gigabyte is rewritten six times. Those settings are right for small
  * values, whose searches in memtables and runs cost more than their bytes, except while a split, a
- * merge or a restore copies pairs into the family.
+ * merge or a restore copies pairs into the family. A family that is only {@linkplain FillDetector
+ * filled} gets larger memtables and the most runs, whatever its size.
  */
 final class FamilyGrowth {
 
@@ -23,6 +24,12 @@ final class FamilyGrowth {
 
   /** Each further sorted run makes gets and short scans slower. */
   private static final int GROWN_RUNS_MAX = 12;
+
+  /** The first reads after a filling search so many runs at most. */
+  private static final int FILLING_RUNS = 32;
+
+  /** A family that is being filled gets the memtables of one that is so many times as large. */
+  private static final int FILLING_GROWTH = 4;
 
   /** The settings stay until the size has changed by this part, so that they don't flap. */
   private static final int STEP_DIVISOR = 8;
@@ -69,14 +76,18 @@ final class FamilyGrowth {
   }
 
   /** Called now and then, by one thread at a time. */
-  void adaptTo(long liveBytes) throws RocksDBException {
+  void adaptTo(long liveBytes, boolean isFilling) throws RocksDBException {
     boolean isCopying = copyRoundsLeft.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
-    long bytes = hasLargeValues || isCopying ? liveBytes : 0;
-    if (Math.abs(bytes - settingsForBytes) <= settingsForBytes / STEP_DIVISOR) {
-      return;
+    boolean likesLargeMemtables = hasLargeValues || isCopying;
+    long bytes = likesLargeMemtables ? liveBytes : 0;
+    if (Math.abs(bytes - settingsForBytes) > settingsForBytes / STEP_DIVISOR) {
+      settingsForBytes = bytes;
     }
-    settingsForBytes = bytes;
-    Settings wanted = settingsFor(bytes, database.options());
+    Settings wanted = settingsFor(settingsForBytes, database.options());
+    if (isFilling) { // small values in no order are slow to insert into a large memtable
+      long expectedBytes = likesLargeMemtables ? Long.MAX_VALUE : FILLING_GROWTH * liveBytes;
+      wanted = new Settings(memtableBytes(expectedBytes, database.options()), FILLING_RUNS);
+    }
     if (!wanted.equals(settings)) {
       settings = wanted;
       database
@@ -92,11 +103,15 @@ final class FamilyGrowth {
 
   /** The runs that wait for a compaction are about the outdated data that a family may have. */
   private static Settings settingsFor(long bytes, RocksDbOptions options) {
-    long allowed = Math.min(bytes / MEMTABLE_DIVISOR, options.writeBufferBytes() / 3);
-    long memtableBytes = Math.max(options.memtableBytes(), Long.highestOneBit(allowed));
+    long memtableBytes = memtableBytes(bytes, options);
     long outdatedBytes = bytes * RocksDbTuning.SPACE_AMPLIFICATION_PERCENT / 100;
     return new Settings(
         memtableBytes,
         Math.clamp(1 + outdatedBytes / memtableBytes, RocksDbTuning.RUNS, GROWN_RUNS_MAX));
+  }
+
+  private static long memtableBytes(long familyBytes, RocksDbOptions options) {
+    long allowed = Math.min(familyBytes / MEMTABLE_DIVISOR, options.writeBufferBytes() / 3);
+    return Math.max(options.memtableBytes(), Long.highestOneBit(allowed));
   }
 }

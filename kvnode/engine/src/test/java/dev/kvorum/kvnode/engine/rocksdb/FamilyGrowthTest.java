@@ -34,10 +34,10 @@ class FamilyGrowthTest {
     try (ColumnFamilyHandle handle = database.create(new ReplicaName(1, 0))) {
       var growth = new FamilyGrowth(database, handle);
       growth.written((int) (16 * MIB / valueBytes), 16 * MIB);
-      growth.adaptTo(mebibytes * MIB);
+      growth.adaptTo(mebibytes * MIB, false);
       assertEquals(List.of(memtableMebibytes * MIB, runs), settings(database, handle));
 
-      growth.adaptTo(MIB);
+      growth.adaptTo(MIB, false);
       assertEquals(List.of(4 * MIB, 4), settings(database, handle), "after deletions");
     } finally {
       database.release();
@@ -51,13 +51,28 @@ class FamilyGrowthTest {
       var growth = new FamilyGrowth(database, handle);
       growth.writtenCold(64 << 10);
       for (int round = 0; round < FamilyGrowth.COPY_ROUNDS; round++) {
-        growth.adaptTo(4096 * MIB);
+        growth.adaptTo(4096 * MIB, false);
         assertEquals(List.of(32 * MIB, 12), settings(database, handle));
         growth.writtenCold(50); // keys expire
       }
 
-      growth.adaptTo(4096 * MIB);
+      growth.adaptTo(4096 * MIB, false);
       assertEquals(List.of(4 * MIB, 4), settings(database, handle));
+    } finally {
+      database.release();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1, 4", "false, 64, 16", "false, 4096, 32", "true, 1, 32"})
+  void aFilledFamilyGetsTheMostRunsAndLargerMemtables(
+      boolean isCopied, int mebibytes, int memtableMebibytes) throws RocksDBException {
+    var database = open();
+    try (ColumnFamilyHandle handle = database.create(new ReplicaName(1, 0))) {
+      var growth = new FamilyGrowth(database, handle);
+      growth.writtenCold(isCopied ? MIB : 0);
+      growth.adaptTo(mebibytes * MIB, true);
+      assertEquals(List.of(memtableMebibytes * MIB, 32), settings(database, handle));
     } finally {
       database.release();
     }

@@ -1,0 +1,145 @@
+package dev.kvorum.kvnode.engine;
+
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows without a search that a key is new, while an engine that began empty is being filled. Each
+ * put of an import looks its key up, and an engine searches longest for a key that it lacks.
+ *
+ * <p>It keeps a {@link KeyFilter} of all keys since the first batch. It gives the filter up for
+ * good when that finds no room in the heap, or when the filling has ended.
+ */
+public final class NewKeysEngine extends DelegatingEngine {
+
+  /** After so many calls of {@link #trim} without a new key, the filling has ended. */
+  static final int IDLE_ROUNDS = 60;
+
+  /** A filter of up to this size has only a few keys, and the filling may yet begin. */
+  private static final long UNBEGUN_FILTER_BYTES_MAX = 4 << 10;
+
+  private final MemoryShare memory;
+  private final Predicate<byte[]> isReadByKey;
+
+  /** Guards the other fields, except for reads of {@link #filter}. */
+  private final ReentrantLock writer = new ReentrantLock();
+
+  /** Has each key before the engine has it. */
+  private volatile @Nullable KeyFilter filter;
+
+  private boolean hasBegun;
+  private long bytes;
+  private int idleRounds;
+
+  /**
+   * @param memory its limit is what all filters together may still take
+   * @param isReadByKey whether a key is ever looked up; others only take the room
+   */
+  public NewKeysEngine(Engine engine, MemoryShare memory, Predicate<byte[]> isReadByKey) {
+    super(engine);
+    this.memory = memory;
+    this.isReadByKey = isReadByKey;
+  }
+
+  @Override
+  public Optional<byte[]> get(byte[] key) {
+    KeyFilter keys = filter;
+    return keys != null && isReadByKey.test(key) && !keys.mayContain(key)
+        ? Optional.empty()
+        : super.get(key);
+  }
+
+  @Override
+  public void apply(Batch batch) {
+    writer.lock();
+    try {
+      if (!hasBegun) {
+        filter = isEmpty() ? new KeyFilter() : null;
+        hasBegun = true;
+      }
+      KeyFilter keys = filter;
+      if (keys != null && !tryAdd(batch, keys)) {
+        giveUp();
+      }
+    } finally {
+      writer.unlock();
+    }
+    super.apply(batch);
+  }
+
+  /** Called once a second, on any thread. */
+  public void trim() {
+    if (writer.tryLock()) {
+      try {
+        if (bytes > UNBEGUN_FILTER_BYTES_MAX
+            && (++idleRounds >= IDLE_ROUNDS || memory.limitBytes() < 0)) {
+          giveUp();
+        }
+      } finally {
+        writer.unlock();
+      }
+    }
+  }
+
+  @Override
+  public void restore(Iterator<KeyValue> pairs, long appliedIndex) {
+    giveUp();
+    super.restore(pairs, appliedIndex);
+  }
+
+  @Override
+  public void close() {
+    giveUp();
+    super.close();
+  }
+
+  private boolean isEmpty() {
+    if (appliedIndex() > 0) {
+      return false;
+    }
+    try (View view = view();
+        Cursor pairs = view.scan(KeyRange.ALL, Direction.FORWARD)) {
+      return !pairs.hasNext();
+    }
+  }
+
+  private boolean tryAdd(Batch batch, KeyFilter keys) {
+    for (Batch.Change change : batch.changes()) {
+      if (change instanceof Batch.Put && isReadByKey.test(change.key())) {
+        if (keys.isFull() && !tryGrow(keys)) {
+          return false;
+        }
+        if (keys.add(change.key())) {
+          idleRounds = 0;
+        }
+      }
+    }
+    return true;
+  }
+
+  private boolean tryGrow(KeyFilter keys) {
+    long more = keys.nextStageBytes();
+    if (more > memory.limitBytes()) {
+      return false;
+    }
+    keys.grow();
+    memory.add(more);
+    bytes += more;
+    return true;
+  }
+
+  private void giveUp() {
+    writer.lock();
+    try {
+      hasBegun = true;
+      filter = null;
+      memory.add(-bytes);
+      bytes = 0;
+    } finally {
+      writer.unlock();
+    }
+  }
+}

@@ -1,11 +1,13 @@
 package dev.kvorum.kvnode.cli.bulk;
 
+import dev.kvorum.client.route.Murmur3;
 import dev.kvorum.kvnode.cli.format.Content;
-import java.util.zip.CRC32C;
 
 /**
  * Gives each connection a part of the hashes of the keys, so that all lines of a key go over the
- * same one, in order.
+ * same one, in order. For a key without a tag that is the hash that chooses its shard, so a request
+ * has few shards and becomes few entries of logs. The keys of one tag are spread over all
+ * connections.
  */
 record KeyPartition(int connections) {
 
@@ -16,8 +18,7 @@ record KeyPartition(int connections) {
   }
 
   static int hash(Content key) {
-    CRC32C hash = new CRC32C();
-    hash.update(key.bytes());
-    return (int) hash.getValue();
+    byte[] bytes = key.bytes();
+    return Murmur3.hash(bytes, 0, bytes.length);
   }
 }

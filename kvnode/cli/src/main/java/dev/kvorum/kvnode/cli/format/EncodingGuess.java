@@ -62,8 +62,10 @@ final class EncodingGuess {
     bytes.put(next).flip();
     CoderResult result = CoderResult.OVERFLOW;
     while (!result.isUnderflow()) {
+      int from = bytes.position();
       result = decoder.decode(bytes, chars.clear(), false);
-      hasUtf8Letters |= chars.flip().chars().anyMatch(c -> c > 0x7f);
+      // Only ASCII gives a character for each byte.
+      hasUtf8Letters |= chars.position() < bytes.position() - from;
       if (result.isError()) {
         hasOtherBytes = true;
         bytes.position(bytes.position() + result.length());

@@ -90,10 +90,19 @@ final class RowDecoder {
     if (text == null) {
       throw new IllegalArgumentException("it has no '" + name + "'");
     }
-    if (!StandardCharsets.UTF_8.newEncoder().canEncode(string(text))) {
+    if (hasLoneSurrogate(string(text))) {
       throw new IllegalArgumentException("'" + name + "' has half a surrogate pair");
     }
     return new Content.Text(text.text());
+  }
+
+  private static boolean hasLoneSurrogate(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (Character.isSurrogate(text.charAt(i))) { // the encoder is too slow to ask it always
+        return !StandardCharsets.UTF_8.newEncoder().canEncode(text);
+      }
+    }
+    return false;
   }
 
   private static String string(JsonMember member) {

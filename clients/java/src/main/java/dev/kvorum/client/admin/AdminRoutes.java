@@ -34,7 +34,7 @@ public final class AdminRoutes {
   public static final AdminRoute<Void, ClusterInfo> CLUSTER =
       route("GET /admin/cluster", VIEW, Void.class, ClusterInfo.class, "operations");
 
-  /** Its answer is written by hand; only the console reads more than the warnings. */
+  /** Its answer is written by hand; the console and backups read more than the warnings. */
   public static final AdminRoute<Void, WarningList> OVERVIEW =
       route("GET /admin/overview", VIEW, Void.class, WarningList.class, "answeredBy")
           .withParameters("since");

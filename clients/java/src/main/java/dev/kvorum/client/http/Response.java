@@ -4,10 +4,14 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Optional;
 
 /** A response whose body is still to be read, by the thread that sent the request. */
 public final class Response {
+  /** A body that announces up to this length is read into one array, without a copy. */
+  private static final int TRUSTED_LENGTH_MAX = 4 << 20;
+
   /** The cause of a longer wait may be gone earlier, as when an operator lifts a limit. */
   private static final long RETRY_AFTER_SECONDS_MAX = 60;
 
@@ -78,7 +82,13 @@ public final class Response {
   /** The whole body. */
   public byte[] bytes() throws NoResponseException {
     try {
-      return body.readAllBytes();
+      long announced = responseBody.announcedBytes();
+      if (announced == 0 || announced > TRUSTED_LENGTH_MAX) {
+        return body.readAllBytes();
+      }
+      byte[] all = new byte[(int) announced];
+      int count = body.readNBytes(all, 0, all.length);
+      return count == all.length ? all : Arrays.copyOf(all, count);
     } catch (IOException cutOff) {
       throw new NoResponseException(endpoint, cutOff);
     }

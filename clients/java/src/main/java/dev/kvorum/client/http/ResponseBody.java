@@ -20,6 +20,9 @@ final class ResponseBody extends InputStream {
   private final SocketInput input;
   private final Framing framing;
 
+  /** Of the whole body; 0 if the head doesn't tell it. */
+  private final long announcedBytes;
+
   /** Bytes left of the body, or of the current chunk. */
   private long left;
 
@@ -29,6 +32,7 @@ final class ResponseBody extends InputStream {
     this.input = input;
     this.framing = framing;
     this.left = left;
+    this.announcedBytes = left;
     this.ended = framing == Framing.LENGTH && left == 0;
   }
 
@@ -52,6 +56,10 @@ final class ResponseBody extends InputStream {
       throw new IOException("a proxy has sent different Content-Length headers");
     }
     return new ResponseBody(input, Framing.LENGTH, number(length.get(), 10));
+  }
+
+  long announcedBytes() {
+    return announcedBytes;
   }
 
   /** Whether the connection can carry another request once this body has been read. */

@@ -131,7 +131,7 @@ public final class BackupCoordinator implements BackupControl {
 
   private CutReply paced(CutReply reply) {
     if (reply instanceof CutReply.Page(byte[] encoded)) {
-      pace.rest(encoded.length, 0); // its client limits the bandwidth by default
+      pace.rest(encoded.length, 0); // beside other clients, kv limits the bandwidth itself
     }
     return reply;
   }

@@ -14,6 +14,11 @@ public interface CutSource extends AutoCloseable {
   /** Reads the pages of a shard one after the other, from 0 on; several shards at a time. */
   RowPage page(CutShard shard, int number, int bytesMax);
 
+  /** Whether nobody is delayed by large pages at the moment. */
+  default boolean isUnlimited() {
+    return false;
+  }
+
   /** The replicas of a leaderless keyspace on a salvaged disk, after their rows are read. */
   default List<SalvagedReplica> replicas(CutKeyspace keyspace) {
     return List.of();

@@ -26,12 +26,19 @@ public record RowChecksum(long rows, BigInteger value) {
     MessageDigest digest = Sha256.newDigest();
     ByteBuffer head =
         ByteBuffer.allocate(Integer.BYTES + 2 * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    BigInteger sum = BigInteger.ZERO;
+    long[] wordSums = new long[BITS / Integer.SIZE]; // they carry only at the end
     for (BackupRow row : rows) {
       head.clear().putInt(row.key().length).putLong(row.version()).putLong(row.expiresAtMillis());
       digest.update(head.array());
       digest.update(row.key());
-      sum = sum.add(new BigInteger(1, digest.digest(row.value())));
+      ByteBuffer words = ByteBuffer.wrap(digest.digest(row.value()));
+      for (int i = 0; i < wordSums.length; i++) {
+        wordSums[i] += Integer.toUnsignedLong(words.getInt());
+      }
+    }
+    BigInteger sum = BigInteger.ZERO;
+    for (long wordSum : wordSums) {
+      sum = sum.shiftLeft(Integer.SIZE).add(BigInteger.valueOf(wordSum));
     }
     return new RowChecksum(rows.size(), sum.and(MASK));
   }

@@ -41,6 +41,8 @@ public final class JsonLines {
   /** Reports invalid UTF-8, where {@code new String} would replace and lose bytes. */
   private final CharsetDecoder utf8 = StandardCharsets.UTF_8.newDecoder();
 
+  private CharBuffer text = CharBuffer.allocate(0);
+
   /** Closing it leaves {@code out} open. */
   public JsonGenerator open(OutputStream out) throws IOException {
     return JSON.createGenerator(out).setRootValueSeparator(null);
@@ -59,7 +61,7 @@ public final class JsonLines {
     } else if (bytes.length > COPIED_BYTES_MAX) {
       longMember(json, name, bytes);
     } else {
-      CharBuffer text = CharBuffer.allocate(bytes.length);
+      text = text.capacity() < bytes.length ? CharBuffer.allocate(bytes.length) : text.clear();
       if (utf8.reset().decode(ByteBuffer.wrap(bytes), text, true).isError()) {
         byte[] encoded = Base64Text.asciiOf(bytes);
         json.writeFieldName(name + "64");

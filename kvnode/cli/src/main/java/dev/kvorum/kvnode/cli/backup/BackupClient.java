@@ -92,6 +92,11 @@ final class BackupClient implements AutoCloseable {
   /** Sends a request to the first node that takes a connection, and never again. */
   byte[] once(AdminRequest<?> request) throws CallFailedException {
     nodes.closeIdleConnections();
+    return attempt(request);
+  }
+
+  /** As {@link #once}, but on a connection that is open, even if its node may have gone. */
+  byte[] attempt(AdminRequest<?> request) throws CallFailedException {
     return send(request, Repetition.NEVER);
   }
 

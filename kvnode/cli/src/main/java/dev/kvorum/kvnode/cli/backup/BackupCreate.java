@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -76,10 +77,10 @@ final class BackupCreate implements Callable<Integer> {
   @Option(
       names = "--bandwidth",
       paramLabel = "SIZE",
-      defaultValue = "50Mi",
       converter = Bandwidth.class,
-      description = "Bytes that are read from the nodes in a second. Default: ${DEFAULT-VALUE}.")
-  private long bandwidth;
+      description =
+          "Bytes that are read from the nodes in a second. Default: 50Mi, and no limit while the cluster is idle.")
+  private Optional<Long> bandwidth = Optional.empty();
 
   @Mixin private AdminTarget target;
   @Mixin private Output output;
@@ -118,14 +119,15 @@ final class BackupCreate implements Callable<Integer> {
     if (!isIncremental) {
       repository.probe(); // an increment lists the target before its cut anyway
     }
+    OptionalLong limit = bandwidth.map(OptionalLong::of).orElseGet(OptionalLong::empty);
     Optional<Manifest> made;
     try (var admin = new BackupClient(target, commandEnvironment)) {
       made =
           isIncremental
-              ? new IncrementWriter(writer, admin, bandwidth).make(keyspaces)
+              ? new IncrementWriter(writer, admin, limit).make(keyspaces)
               : Optional.of(
                   writer.make(
-                      checkDate(ClusterCut.make(admin, keyspaces, bandwidth, err), Instant.now()),
+                      checkDate(ClusterCut.make(admin, keyspaces, limit, err), Instant.now()),
                       Manifest.CUT));
     }
     if (made.isPresent()) {

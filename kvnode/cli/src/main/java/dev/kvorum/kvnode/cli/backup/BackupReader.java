@@ -33,6 +33,15 @@ record BackupReader(BackupFolder folder, Manifest.Contents contents, RowSink sin
   /** Reads all of some points (safety rule B3), and unpacks several parts at a time. */
   static void verify(List<RestorePoint> points, PrintStream err)
       throws IOException, DamagedBackupException {
+    verify(points, Map.of(), err);
+  }
+
+  /**
+   * @param known the sums of the parts that were read back already
+   */
+  static void verify(
+      List<RestorePoint> points, Map<Manifest.Part, RowChecksum> known, PrintStream err)
+      throws IOException, DamagedBackupException {
     var progress =
         new RowProgress(err, "read back")
             .outOf(
@@ -48,7 +57,15 @@ record BackupReader(BackupFolder folder, Manifest.Contents contents, RowSink sin
         readers,
         Workers.PROCESSORS,
         (reader, part, workers) ->
-            workers.start(() -> reader.unpack(part, reader.folder.read(part))));
+            workers.start(
+                () -> {
+                  RowChecksum sum = known.get(part);
+                  if (sum == null) {
+                    return unpack(reader.folder, part, reader.folder.read(part), reader.sink);
+                  }
+                  progress.add(sum.rows());
+                  return sum;
+                }));
   }
 
   /**
@@ -62,7 +79,7 @@ record BackupReader(BackupFolder folder, Manifest.Contents contents, RowSink sin
         (reader, part, workers) -> {
           Workers.Task<byte[], DamagedBackupException> stored =
               workers.start(() -> reader.folder.read(part));
-          return () -> reader.unpack(part, stored.get());
+          return () -> unpack(reader.folder, part, stored.get(), reader.sink);
         });
   }
 
@@ -101,7 +118,8 @@ record BackupReader(BackupFolder folder, Manifest.Contents contents, RowSink sin
     }
   }
 
-  private RowChecksum unpack(Manifest.Part part, byte[] bytes)
+  /** Returns the sum of the rows. */
+  static RowChecksum unpack(BackupFolder folder, Manifest.Part part, byte[] bytes, RowSink sink)
       throws IOException, DamagedBackupException {
     RowChecksum sum = RowChecksum.ZERO;
     UNPACKERS.acquireUninterruptibly();

@@ -12,9 +12,15 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
-/** Writes the rows of a cut as parts, and the manifest last (safety rule B4). */
-record BackupWriter(BackupFolder folder, int partBytes, PrintStream err) {
+/**
+ * Writes the rows of a cut as parts, and the manifest last (safety rule B4).
+ *
+ * @param whenStored gets each part that the target has taken
+ */
+record BackupWriter(
+    BackupFolder folder, int partBytes, Consumer<Manifest.Part> whenStored, PrintStream err) {
 
   static final int PART_BYTES = 16 << 20;
 
@@ -78,7 +84,7 @@ record BackupWriter(BackupFolder folder, int partBytes, PrintStream err) {
         new RowProgress(err, keyspace.name() + ": written")
             .with(() -> source.progress(keyspace.name()));
     try (var rows = new MergedRows(source, keyspace);
-        var writer = new PartWriter(folder, keyspace.name(), bytes)) {
+        var writer = new PartWriter(folder, keyspace.name(), bytes, whenStored)) {
       long highestVersion = 0;
       while (rows.hasNext()) {
         BackupRow row = rows.next();

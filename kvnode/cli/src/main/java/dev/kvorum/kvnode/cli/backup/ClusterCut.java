@@ -48,6 +48,8 @@ final class ClusterCut implements CutSource {
 
   private static final Duration IN_USE_PAUSE = Duration.ofSeconds(5);
 
+  private static final long BYTES_PER_SECOND_BESIDE_CLIENTS = 50L << 20;
+
   private final BackupClient admin;
   private final Cut cut;
   private final boolean isOfAllKeyspaces;
@@ -57,12 +59,20 @@ final class ClusterCut implements CutSource {
   private final StopAtSignal atSignal;
   private final BackgroundRate rate;
 
-  private ClusterCut(BackupClient admin, CutScope scope, long bytesPerSecond, PrintStream err)
+  /** Empty if the rate holds for an idle cluster too. */
+  private final Optional<ClientTraffic> traffic;
+
+  private ClusterCut(
+      BackupClient admin, CutScope scope, OptionalLong bytesPerSecond, PrintStream err)
       throws CallFailedException {
     this.admin = admin;
     cut = request(admin, scope);
     isOfAllKeyspaces = scope.keyspaces().isEmpty();
-    rate = new BackgroundRate(OptionalLong.of(bytesPerSecond), System.nanoTime());
+    rate =
+        new BackgroundRate(
+            OptionalLong.of(bytesPerSecond.orElse(BYTES_PER_SECOND_BESIDE_CLIENTS)),
+            System.nanoTime());
+    traffic = bytesPerSecond.isPresent() ? Optional.empty() : Optional.of(new ClientTraffic(admin));
     this.err = err;
     renewer = Thread.ofPlatform().daemon().name("kv-cut-lease").start(this::renewUntilInterrupted);
     atSignal = new StopAtSignal(this::release);
@@ -70,10 +80,10 @@ final class ClusterCut implements CutSource {
 
   /**
    * @param keyspaces names or ids; none for all
-   * @param bytesPerSecond that pages are read at, at most
+   * @param bytesPerSecond that pages are read at, at most; by default limited only beside clients
    */
   static ClusterCut make(
-      BackupClient admin, List<String> keyspaces, long bytesPerSecond, PrintStream err) {
+      BackupClient admin, List<String> keyspaces, OptionalLong bytesPerSecond, PrintStream err) {
     long deadline = System.nanoTime() + IN_USE_MAX.toNanos();
     for (int attempt = 1; ; attempt++) {
       try {
@@ -95,7 +105,7 @@ final class ClusterCut implements CutSource {
 
   /** Empty if another cut for the same purpose is being read. */
   static Optional<ClusterCut> makeUnlessInUse(
-      BackupClient admin, CutScope scope, long bytesPerSecond, PrintStream err) {
+      BackupClient admin, CutScope scope, OptionalLong bytesPerSecond, PrintStream err) {
     try {
       return Optional.of(new ClusterCut(admin, scope, bytesPerSecond, err));
     } catch (CallFailedException failed) {
@@ -150,6 +160,11 @@ final class ClusterCut implements CutSource {
   @Override
   public RowPage page(CutShard shard, int number, int bytesMax) {
     return read(shard, number, "bytes", bytesMax);
+  }
+
+  @Override
+  public boolean isUnlimited() {
+    return traffic.filter(ClientTraffic::isIdle).isPresent();
   }
 
   /** The nodes know how large the shards are. A backup goes on without their answer. */
@@ -286,8 +301,11 @@ final class ClusterCut implements CutSource {
                   + "\nRun it again: the next cut uses the nodes that are up.")
           : BackupFailures.of(failed);
     }
-    long now = System.nanoTime();
-    LockSupport.parkNanos(rate.restNanos(page.length, now - begun, now));
+    traffic.ifPresent(clients -> clients.transferred(page.length));
+    if (!isUnlimited()) {
+      long now = System.nanoTime();
+      LockSupport.parkNanos(rate.restNanos(page.length, now - begun, now));
+    }
     try {
       return decode.apply(page);
     } catch (IllegalArgumentException e) {
@@ -309,6 +327,7 @@ final class ClusterCut implements CutSource {
 
   private void release() {
     renewer.interrupt();
+    traffic.ifPresent(ClientTraffic::close);
     tell(AdminRoutes.RELEASE_CUT.of(cut.id()), "released");
   }
 

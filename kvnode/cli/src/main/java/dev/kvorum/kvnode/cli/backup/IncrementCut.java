@@ -86,6 +86,11 @@ final class IncrementCut implements CutSource {
   }
 
   @Override
+  public boolean isUnlimited() {
+    return cut.isUnlimited();
+  }
+
+  @Override
   public Optional<String> progress(String keyspace) {
     return chains.containsKey(keyspace) ? Optional.empty() : cut.progress(keyspace);
   }

@@ -29,8 +29,10 @@ final class MergedRows implements AutoCloseable {
   /** Small enough that a page delays no other message between two nodes for long. */
   private static final int PAGE_BYTES_MAX = 256 << 10;
 
+  /** A few shards share so much for larger pages, while those delay nobody. */
+  private static final int LARGE_PAGES_BYTES = 4 << 20;
+
   private final CutSource source;
-  private final int pageBytes;
   private final int shards;
   private final Workers workers = new Workers("pages", REQUESTS_MAX);
   private final Deque<ShardRows> unbegun = new ArrayDeque<>();
@@ -43,7 +45,6 @@ final class MergedRows implements AutoCloseable {
   MergedRows(CutSource source, CutKeyspace keyspace) {
     this.source = source;
     shards = keyspace.shards().size();
-    pageBytes = Math.clamp(PAGES_BYTES / Math.max(1, shards), PAGE_BYTES_MIN, PAGE_BYTES_MAX);
     keyspace.shards().forEach(shard -> unbegun.add(new ShardRows(shard)));
   }
 
@@ -70,6 +71,13 @@ final class MergedRows implements AutoCloseable {
   @Override
   public void close() {
     workers.close();
+  }
+
+  private int pageBytes() {
+    int bytes = Math.clamp(PAGES_BYTES / shards, PAGE_BYTES_MIN, PAGE_BYTES_MAX);
+    return source.isUnlimited()
+        ? Math.clamp(LARGE_PAGES_BYTES / shards, bytes, RowPage.BYTES_MAX)
+        : bytes;
   }
 
   private final class ShardRows {
@@ -111,7 +119,7 @@ final class MergedRows implements AutoCloseable {
     private void readAhead() {
       if (more && ahead.isEmpty()) {
         int number = nextPage++;
-        ahead = Optional.of(workers.start(() -> source.page(shard, number, pageBytes)));
+        ahead = Optional.of(workers.start(() -> source.page(shard, number, pageBytes())));
         pagesAhead++;
       }
     }

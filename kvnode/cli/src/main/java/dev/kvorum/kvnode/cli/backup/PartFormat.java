@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.backup;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import dev.kvorum.kvnode.cli.gzip.AdaptiveGzip;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import dev.kvorum.kvnode.text.JsonLines;
@@ -10,14 +11,15 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.zip.Deflater;
+import java.util.Optional;
 import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rows as gzipped lines of JSON. A line is that of a scan, with the end of the key's life by the
@@ -72,47 +74,17 @@ final class PartFormat {
     }
   }
 
-  /** Packs some rows as one member of a gzip file. A part is a sequence of such members. */
+  /** Packs some rows as members of a gzip file. A part is a sequence of such members. */
   static byte[] pack(List<BackupRow> rows) throws IOException {
-    var packed = new ByteArrayOutputStream(BUFFER_BYTES);
-    try (var gzip = new FastGzip(packed);
+    var packed =
+        new ByteArrayOutputStream(rows.stream().mapToInt(BackupRow::bytes).sum() + BUFFER_BYTES);
+    try (var gzip = new AdaptiveGzip(packed);
         var lines = new LineWriter(gzip)) {
       for (BackupRow row : rows) {
         lines.write(row);
       }
     }
     return packed.toByteArray();
-  }
-
-  /**
-   * Packs at the fastest level: packing is the slowest step of a backup. The search for repeats
-   * takes most of that time, so it ends if the beginning of the member has hardly any.
-   */
-  private static final class FastGzip extends GZIPOutputStream {
-
-    private static final int SAMPLE_BYTES = 64 << 10;
-
-    /** Base64 of random bytes shrinks to 75 %, by shorter codes alone. */
-    private static final int PERCENT_WITHOUT_REPEATS = 70;
-
-    private boolean isSampled;
-
-    FastGzip(OutputStream out) throws IOException {
-      super(out, BUFFER_BYTES, true);
-      def.setLevel(Deflater.BEST_SPEED);
-    }
-
-    @Override
-    public synchronized void write(byte[] bytes, int offset, int length) throws IOException {
-      if (!isSampled && def.getBytesRead() >= SAMPLE_BYTES) {
-        isSampled = true;
-        flush(); // or much of the output is still in the deflater
-        if (100 * def.getBytesWritten() > PERCENT_WITHOUT_REPEATS * def.getBytesRead()) {
-          def.setStrategy(Deflater.HUFFMAN_ONLY);
-        }
-      }
-      super.write(bytes, offset, length);
-    }
   }
 
   /** The bytes are no gzipped rows. */
@@ -128,25 +100,34 @@ final class PartFormat {
   /** Reads the rows of one part. */
   static final class Unpacker implements Closeable {
 
-    private final JsonParser parser;
+    private final InputStream in;
+
+    private final PlainRows plain;
+    private long rowCount;
+
+    /** Reads all lines from the first unusual one on. */
+    private @Nullable JsonParser parser;
 
     Unpacker(byte[] part) throws NoPartException {
       try {
-        parser =
-            JSON.createParser(new GZIPInputStream(new ByteArrayInputStream(part), BUFFER_BYTES));
+        in = new GZIPInputStream(new ByteArrayInputStream(part), BUFFER_BYTES);
       } catch (IOException e) {
         throw new NoPartException(e);
       }
+      plain = new PlainRows(in);
     }
 
     /** The next rows, until they have some bytes; none at the end. */
     List<BackupRow> next(int bytesMin) throws NoPartException {
       List<BackupRow> rows = new ArrayList<>();
       try {
-        for (int bytes = 0;
-            bytes < bytesMin && parser.nextToken() != null;
-            bytes += rows.getLast().bytes()) {
-          rows.add(row());
+        for (int bytes = 0; bytes < bytesMin; bytes += rows.getLast().bytes()) {
+          Optional<BackupRow> row = nextRow();
+          if (row.isEmpty()) {
+            break;
+          }
+          rows.add(row.get());
+          rowCount++;
         }
       } catch (IOException | IllegalArgumentException e) {
         throw new NoPartException(e);
@@ -154,7 +135,18 @@ final class PartFormat {
       return rows;
     }
 
-    private BackupRow row() throws IOException {
+    private Optional<BackupRow> nextRow() throws IOException {
+      if (parser == null) {
+        Optional<BackupRow> usual = plain.next();
+        if (usual.isPresent()) {
+          return usual;
+        }
+        parser = JSON.createParser(plain.rest());
+      }
+      return parser.nextToken() == null ? Optional.empty() : Optional.of(row(parser));
+    }
+
+    private BackupRow row(JsonParser parser) throws IOException {
       byte[] key = null;
       byte[] value = null;
       long version = 0;
@@ -177,14 +169,18 @@ final class PartFormat {
         return version == 0 ? BackupRow.deletion(key) : BackupRow.deletion(key, version);
       }
       if (key == null || value == null || version == 0) {
-        throw new IOException("line " + parser.currentLocation().getLineNr() + " is no row");
+        throw new IOException("line " + (rowCount + 1) + " is no row");
       }
       return new BackupRow(key, value, version, expiresAtMillis);
     }
 
     @Override
     public void close() throws IOException {
-      parser.close();
+      try (in) {
+        if (parser != null) {
+          parser.close();
+        }
+      }
     }
   }
 }

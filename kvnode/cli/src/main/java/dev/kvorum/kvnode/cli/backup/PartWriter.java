@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 
 /**
  * Writes the rows of one keyspace as parts. Several threads pack them, while another one stores the
@@ -19,11 +20,12 @@ final class PartWriter implements AutoCloseable {
   private static final int MEMBER_BYTES = 2 << 20;
 
   /** About the heap of a row beside its bytes. */
-  private static final int ROW_OVERHEAD_BYTES = 64;
+  static final int ROW_OVERHEAD_BYTES = 64;
 
   private final BackupFolder folder;
   private final String keyspace;
   private final int partBytes;
+  private final Consumer<Manifest.Part> whenStored;
   private final Workers packers = new Workers("pack", Workers.PROCESSORS);
   private final Workers storer = new Workers("store", 1);
   private final Deque<Workers.Task<byte[], RuntimeException>> packing = new ArrayDeque<>();
@@ -33,7 +35,9 @@ final class PartWriter implements AutoCloseable {
   private final List<byte[]> members = new ArrayList<>();
   private int memberBytes;
 
-  PartWriter(BackupFolder folder, String keyspace, int partBytes) {
+  PartWriter(
+      BackupFolder folder, String keyspace, int partBytes, Consumer<Manifest.Part> whenStored) {
+    this.whenStored = whenStored;
     this.folder = folder;
     this.keyspace = keyspace;
     this.partBytes = partBytes;
@@ -90,7 +94,13 @@ final class PartWriter implements AutoCloseable {
     members.clear();
     memberBytes = 0;
     String name = String.format(Locale.ROOT, "%s/%06d.ndjson.gz", keyspace, parts.size() + 1);
-    parts.add(storer.start(() -> folder.write(name, part.array())));
+    parts.add(
+        storer.start(
+            () -> {
+              Manifest.Part stored = folder.write(name, part.array());
+              whenStored.accept(stored);
+              return stored;
+            }));
   }
 
   @Override

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -87,8 +88,7 @@ record Restore(
     String id = begin(destination.body(plan));
     RowChecksum loaded;
     try (var _ = new StopAtSignal(() -> cancel(id))) {
-      awaitPhase(id, "restoring");
-      loaded = load(plan, id);
+      loaded = load(plan, id, awaitPhase(id, "restoring").shards());
       checkSum(plan, id, loaded);
       whenLoaded.run();
     } catch (IOException | DamagedBackupException e) {
@@ -142,8 +142,9 @@ record Restore(
         "Restore again. If there is such a keyspace, that says how to delete it.");
   }
 
-  private RowChecksum load(RestorePlan plan, String id) throws IOException, DamagedBackupException {
-    try (var sender = new RowSender(admin, id, plan.progress())) {
+  private RowChecksum load(RestorePlan plan, String id, int shards)
+      throws IOException, DamagedBackupException {
+    try (var sender = new RowSender(admin, id, shards, plan.progress())) {
       read(
           plan,
           "loaded",
@@ -179,7 +180,8 @@ record Restore(
   /** A node that restarts loses its views. That must not cost the rows that are loaded. */
   private RowChecksum sum(RestorePlan plan, String id) throws IOException {
     for (int attempt = 1; ; attempt++) {
-      try (ClusterCut cut = ClusterCut.make(admin, List.of(id), Long.MAX_VALUE, err)) {
+      try (ClusterCut cut =
+          ClusterCut.make(admin, List.of(id), OptionalLong.of(Long.MAX_VALUE), err)) {
         return cut.sum(new RowProgress(err, "compared").withBytes(plan.progress()));
       } catch (CommandFailedException e) {
         if (attempt == SUM_ATTEMPTS || e.exitCode() == ExitCode.NOT_FOUND) {
@@ -247,8 +249,8 @@ record Restore(
   }
 
   /** The node that answers may not have heard of the keyspace yet. */
-  private void awaitPhase(String id, String wanted) {
-    await(
+  private KeyspaceInfo awaitPhase(String id, String wanted) {
+    return await(
         wanted,
         () -> keyspaces().withId(id),
         now -> now.map(each -> "is still " + each.phase()).orElse("is gone"));
@@ -257,11 +259,11 @@ record Restore(
   /**
    * @param failure ends the message if the phase doesn't come
    */
-  private void await(
+  private KeyspaceInfo await(
       String phase,
       Supplier<Optional<KeyspaceInfo>> read,
       Function<Optional<KeyspaceInfo>, String> failure) {
-    new ProgressPoller(err, POLL_INTERVAL)
+    return new ProgressPoller(err, POLL_INTERVAL)
         .until(
             poller -> {
               Optional<KeyspaceInfo> now = read.get();

@@ -4,6 +4,8 @@ import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.engine.ByteProgress;
+import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -13,8 +15,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
-/** Sends rows to a keyspace that is being restored, in a few requests at a time. */
+/**
+ * Sends rows to a keyspace that is being restored, in a few requests at a time. A request has the
+ * rows of one range of hashes, so that it becomes large entries in the logs of few shards.
+ */
 final class RowSender implements AutoCloseable {
 
   /**
@@ -23,38 +29,62 @@ final class RowSender implements AutoCloseable {
    */
   private static final int REQUESTS_MAX = 2;
 
+  /** A node rests after each request, so an idle one needs more to stay busy. */
+  private static final int REQUESTS_MAX_WHILE_IDLE = 6;
+
   /** The writes of clients wait behind a request, in the log and between the nodes. */
   private static final int BYTES_MIN = 256 << 10;
 
   /** Less than near nodes load, so that their requests shrink to the minimum. */
   private static final int BYTES_PER_MILLISECOND = 5 << 10;
 
-  private final AtomicLong quickestMillis = new AtomicLong(Integer.MAX_VALUE);
+  /** Each range holds up to a request in the heap. */
+  private static final int RANGES_MAX = 8;
+
+  /** 0 before the first answer. */
+  private final AtomicLong quickestMillis = new AtomicLong();
+
   private final BackupClient admin;
   private final String keyspaceId;
   private final LongFunction<ByteProgress> progress;
-  private final Workers workers = new Workers("restore", REQUESTS_MAX);
+  private final Workers workers = new Workers("restore", REQUESTS_MAX_WHILE_IDLE);
+  private final ClientTraffic traffic;
   private final Deque<Workers.Task<RowChecksum, RuntimeException>> underWay = new ArrayDeque<>();
-  private List<BackupRow> gathered = new ArrayList<>();
-  private int gatheredBytes;
+  private final List<Gathered> ranges;
   private RowChecksum sent = RowChecksum.ZERO;
 
+  /** The rows of one range that await their request. */
+  private static final class Gathered {
+    private final List<BackupRow> rows = new ArrayList<>();
+    private int bytes;
+  }
+
   /**
+   * @param shards of the new keyspace, which divide the hashes evenly
    * @param progress after so many rows; the nodes show it
    */
-  RowSender(BackupClient admin, String keyspaceId, LongFunction<ByteProgress> progress) {
+  RowSender(
+      BackupClient admin, String keyspaceId, int shards, LongFunction<ByteProgress> progress) {
     this.progress = progress;
     this.admin = admin;
+    traffic = new ClientTraffic(admin);
     this.keyspaceId = keyspaceId;
+    ranges = Stream.generate(Gathered::new).limit(Math.clamp(shards, 1, RANGES_MAX)).toList();
   }
 
   void add(List<BackupRow> rows) throws IOException {
+    int bytesMax = requestBytes(quickestMillis.get());
+    int heapBytesMax = traffic.isIdle() ? RowPage.BYTES_MAX : 0;
     for (BackupRow row : rows) {
-      if (gatheredBytes + row.bytes() > requestBytes(quickestMillis.get())) {
-        send();
+      long hash = Integer.toUnsignedLong(PartitionKey.hash(row.key()));
+      Gathered range = ranges.get((int) (hash * ranges.size() / HashRange.END));
+      int bytes = range.bytes + row.bytes();
+      int heapBytes = bytes + range.rows.size() * PartWriter.ROW_OVERHEAD_BYTES;
+      if (bytes > bytesMax && heapBytes > heapBytesMax) { // an idle cluster gets larger requests
+        send(range);
       }
-      gathered.add(row);
-      gatheredBytes += row.bytes();
+      range.rows.add(row);
+      range.bytes += row.bytes();
     }
   }
 
@@ -69,23 +99,26 @@ final class RowSender implements AutoCloseable {
 
   /** Waits until all rows are committed, and returns their sum. */
   RowChecksum finish() throws IOException {
-    send();
+    for (Gathered range : ranges) {
+      send(range);
+    }
     while (!underWay.isEmpty()) {
       awaitOldest();
     }
     return sent;
   }
 
-  private void send() throws IOException {
-    if (gathered.isEmpty()) {
+  private void send(Gathered range) throws IOException {
+    if (range.rows.isEmpty()) {
       return;
     }
-    if (underWay.size() == REQUESTS_MAX) {
+    traffic.transferred(range.bytes);
+    while (underWay.size() >= (traffic.isIdle() ? REQUESTS_MAX_WHILE_IDLE : REQUESTS_MAX)) {
       awaitOldest();
     }
-    List<BackupRow> rows = gathered;
-    gathered = new ArrayList<>();
-    gatheredBytes = 0;
+    List<BackupRow> rows = List.copyOf(range.rows);
+    range.rows.clear();
+    range.bytes = 0;
     ByteProgress done = progress.apply(sent.rows());
     underWay.add(workers.start(() -> load(rows, done)));
   }
@@ -96,8 +129,8 @@ final class RowSender implements AutoCloseable {
         AdminRoutes.LOAD_ROWS
             .with(RowPage.encodeRows(rows), keyspaceId)
             .withHeader(RowPage.PROGRESS_HEADER, done.doneBytes() + "/" + done.totalBytes()));
-    quickestMillis.accumulateAndGet(
-        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun), Math::min);
+    long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
+    quickestMillis.updateAndGet(before -> before == 0 ? millis : Math.min(before, millis));
     return RowChecksum.of(rows);
   }
 
@@ -107,6 +140,7 @@ final class RowSender implements AutoCloseable {
 
   @Override
   public void close() {
+    traffic.close();
     workers.close();
   }
 }

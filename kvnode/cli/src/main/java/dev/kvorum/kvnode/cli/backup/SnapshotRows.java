@@ -16,12 +16,10 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The rows of a range at one moment, in key order, from a cut as a backup makes it. */
 public final class SnapshotRows {
-
-  /** The default of a backup. */
-  private static final long BYTES_PER_SECOND = 50L << 20;
 
   private final MergedRows rows;
   private final KeyRange range;
@@ -68,7 +66,8 @@ public final class SnapshotRows {
     }
     try (var admin = new BackupClient(adminPorts, commandEnvironment);
         var cut =
-            ClusterCut.make(admin, List.of(keyspace), BYTES_PER_SECOND, commandEnvironment.err())) {
+            ClusterCut.make(
+                admin, List.of(keyspace), OptionalLong.empty(), commandEnvironment.err())) {
       var snapshot = new SnapshotRows(cut, keyspace, range);
       try (var _ = snapshot.rows) {
         return reader.read(snapshot);

@@ -28,16 +28,19 @@ record VerifiedBackupWriter(
       CutSource source, String kind, BackupFolder folder, Map<String, Manifest.Chain> chains)
       throws IOException, DamagedBackupException {
     Manifest written;
-    try (source) {
+    var early = new EarlyReadBack(folder, source.cut());
+    try (early;
+        source) {
       err.println("writing " + folder.name().describe());
-      written = new BackupWriter(folder, partBytes, err).write(source, kind, version, chains);
+      written =
+          new BackupWriter(folder, partBytes, early::add, err).write(source, kind, version, chains);
     }
     err.println("reading it back");
     RestorePoint stored = folder.point().opened();
     if (!stored.manifest().equals(written)) {
       throw folder.damaged(BackupFolder.MANIFEST + " is not the one that was written");
     }
-    BackupReader.verify(List.of(stored), err);
+    BackupReader.verify(List.of(stored), early.sums(), err);
     folder.markVerified(stored.sha256(), version);
     return written;
   }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.backup;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -20,6 +21,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,6 +136,21 @@ class BackupFilesTest {
   void aTargetThatStoresSomethingElseGivesNoVerifiedBackup() {
     target.stores = (path, content) -> path.endsWith(".gz") ? new byte[content.length] : content;
     assertNotVerified(FixedCut.of(ODD_ROWS), "another SHA-256");
+  }
+
+  @Test
+  void aPartThatIsDeletedAfterItWasReadBackGivesNoVerifiedBackup() {
+    var reads = new Semaphore(0);
+    target.request = reads::release;
+    target.stores =
+        (path, content) -> {
+          if (path.endsWith("manifest.json")) { // the first part is read when the second begins
+            assertTrue(assertDoesNotThrow(() -> reads.tryAcquire(2, 30, TimeUnit.SECONDS)));
+            target.files.remove(path("default/000001.ndjson.gz"));
+          }
+          return content;
+        };
+    assertNotVerified(FixedCut.of(FixedCut.randomRows(9)), "000001.ndjson.gz is missing");
   }
 
   @Test

@@ -233,7 +233,7 @@ final class ModelAdminPort implements AutoCloseable {
     }
   }
 
-  private static void answer(HttpExchange exchange, int status, byte[] body) throws IOException {
+  static void answer(HttpExchange exchange, int status, byte[] body) throws IOException {
     try (exchange) {
       exchange.getResponseHeaders().set("Connection", "close");
       exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);

@@ -204,6 +204,7 @@ func main() {
 	atomic := flag.Bool("atomic", false, "send batches with atomic=true, whose keys share a partition unless -any-keys is given")
 	independent := flag.Bool("any-keys", false, "draw each key of a txn by itself, not as neighbours")
 	filling := flag.Bool("fill", false, "write every key once, and measure nothing")
+	random := flag.Bool("random", false, "with -fill: each request has a new value of random letters, which hardly compress")
 	query := flag.String("query", "", "appended to each URL, such as ?ttl=1h")
 	writers := flag.Bool("writers", false, "each connection is a writer, and numbers its writes")
 	byLibrary := flag.Bool("client", false, "put or get through the Go client")
@@ -256,7 +257,11 @@ func main() {
 	}
 	ranges := keyRanges{*keys, *rows, *tagged}
 	if *filling {
-		if err := fill(clients, ranges, *batch, value, *expireAt); err != nil {
+		values := func() string { return value }
+		if *random {
+			values = func() string { return randomLetters(*size) }
+		}
+		if err := fill(clients, ranges, *batch, values, *expireAt); err != nil {
 			fmt.Fprintln(os.Stderr, "kvload:", err)
 			os.Exit(1)
 		}
@@ -337,7 +342,7 @@ func scattered(count, keys int) []string {
 }
 
 // Writes every key once.
-func fill(clients []client, ranges keyRanges, batch int, value string, expireAt int64) error {
+func fill(clients []client, ranges keyRanges, batch int, values func() string, expireAt int64) error {
 	keys := ranges.keys
 	failures := make([]error, len(clients))
 	var all sync.WaitGroup
@@ -352,15 +357,23 @@ func fill(clients []client, ranges keyRanges, batch int, value string, expireAt 
 					ours.members = fmt.Sprintf(",\"ttl\":\"%dms\"", time.Until(time.Unix(expireAt, 0)).Milliseconds())
 				}
 				if batch == 1 { // Kvorum 0.1.0 has no batches
-					failures[i] = c.put(names[0], value)
+					failures[i] = c.put(names[0], values())
 				} else {
-					failures[i] = c.txn(names, value)
+					failures[i] = c.txn(names, values())
 				}
 			}
 		})
 	}
 	all.Wait()
 	return errors.Join(failures...)
+}
+
+func randomLetters(count int) string {
+	var bytes []byte
+	for len(bytes) < count {
+		bytes = binary.LittleEndian.AppendUint64(bytes, rand.Uint64())
+	}
+	return base64.RawURLEncoding.EncodeToString(bytes)[:count]
 }
 
 func name(number int) string { return fmt.Sprintf("key%08d", number) }

@@ -16,6 +16,7 @@ import static dev.kvorum.client.Option.Kind.W;
 import dev.kvorum.client.call.Repetition;
 import dev.kvorum.client.http.KeyTarget;
 import dev.kvorum.client.http.Request;
+import dev.kvorum.client.http.Surrogates;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -112,19 +113,13 @@ record Operation(
         CallOptions.of(type.word, type.options, options));
   }
 
-  /**
-   * Half a surrogate pair has no UTF-8. {@link String#getBytes} would give a question mark, and so
-   * another key.
-   */
   static byte[] utf8(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      if (Character.isSurrogate(text.charAt(i))
-          && !Character.isSupplementaryCodePoint(text.codePointAt(i++))) {
-        throw new IllegalArgumentException(
-            "the text has half a surrogate pair at index "
-                + (i - 1)
-                + ", as when a substring cuts an emoji in two; nothing was sent");
-      }
+    int index = Surrogates.indexOfHalfPair(text);
+    if (index >= 0) {
+      throw new IllegalArgumentException(
+          "the text has half a surrogate pair at index "
+              + index
+              + ", as when a substring cuts an emoji in two; nothing was sent");
     }
     return text.getBytes(StandardCharsets.UTF_8);
   }

@@ -34,6 +34,11 @@ public record HashRange(long from, long to) {
     return ranges;
   }
 
+  /** Which of the {@linkplain #even even} ranges has a hash. */
+  public static int indexAmongEven(int count, int hash) {
+    return (int) (((Integer.toUnsignedLong(hash) + 1) * count - 1) / END);
+  }
+
   public boolean contains(int hash) {
     long unsigned = Integer.toUnsignedLong(hash);
     return from <= unsigned && unsigned < to;

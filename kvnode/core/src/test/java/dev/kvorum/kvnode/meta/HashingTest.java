@@ -78,6 +78,8 @@ class HashingTest {
         assertEquals(next, range.from());
         assertTrue(Math.abs(range.size() - HashRange.END / count) <= 1, "of about one size");
         next = range.to();
+        assertEquals(range, ranges.get(HashRange.indexAmongEven(count, (int) range.from())));
+        assertEquals(range, ranges.get(HashRange.indexAmongEven(count, (int) (next - 1))));
       }
       assertEquals(HashRange.END, next);
     }

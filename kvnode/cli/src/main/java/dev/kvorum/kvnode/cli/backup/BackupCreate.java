@@ -18,7 +18,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -119,15 +118,14 @@ final class BackupCreate implements Callable<Integer> {
     if (!isIncremental) {
       repository.probe(); // an increment lists the target before its cut anyway
     }
-    OptionalLong limit = bandwidth.map(OptionalLong::of).orElseGet(OptionalLong::empty);
     Optional<Manifest> made;
     try (var admin = new BackupClient(target, commandEnvironment)) {
       made =
           isIncremental
-              ? new IncrementWriter(writer, admin, limit).make(keyspaces)
+              ? new IncrementWriter(writer, admin, bandwidth).make(keyspaces)
               : Optional.of(
                   writer.make(
-                      checkDate(ClusterCut.make(admin, keyspaces, limit, err), Instant.now()),
+                      checkDate(ClusterCut.make(admin, keyspaces, bandwidth, err), Instant.now()),
                       Manifest.CUT));
     }
     if (made.isPresent()) {

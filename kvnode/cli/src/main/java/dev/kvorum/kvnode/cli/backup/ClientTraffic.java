@@ -29,7 +29,7 @@ final class ClientTraffic implements AutoCloseable {
 
   private final BackupClient admin;
   private final Thread reader = Thread.ofVirtual().unstarted(this::readUntilInterrupted);
-  private long transferredBytes;
+  private long bytesUntilReading = BEGIN_BYTES;
   private volatile long idleUntilNanos = System.nanoTime();
 
   ClientTraffic(BackupClient admin) {
@@ -38,10 +38,10 @@ final class ClientTraffic implements AutoCloseable {
 
   /** The caller has read or sent so many more bytes of rows. */
   synchronized void transferred(long bytes) {
-    if (transferredBytes < BEGIN_BYTES && transferredBytes + bytes >= BEGIN_BYTES) {
+    if (bytesUntilReading > 0 && bytes >= bytesUntilReading) {
       reader.start();
     }
-    transferredBytes += bytes;
+    bytesUntilReading -= bytes;
   }
 
   boolean isIdle() {
@@ -84,7 +84,7 @@ final class ClientTraffic implements AutoCloseable {
 
   @Override
   public synchronized void close() {
-    transferredBytes = BEGIN_BYTES; // a request that ends later starts no reader
+    bytesUntilReading = 0; // a request that ends later starts no reader
     reader.interrupt();
   }
 }

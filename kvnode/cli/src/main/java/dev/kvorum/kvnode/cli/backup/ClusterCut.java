@@ -63,7 +63,7 @@ final class ClusterCut implements CutSource {
   private final Optional<ClientTraffic> traffic;
 
   private ClusterCut(
-      BackupClient admin, CutScope scope, OptionalLong bytesPerSecond, PrintStream err)
+      BackupClient admin, CutScope scope, Optional<Long> bytesPerSecond, PrintStream err)
       throws CallFailedException {
     this.admin = admin;
     cut = request(admin, scope);
@@ -83,7 +83,7 @@ final class ClusterCut implements CutSource {
    * @param bytesPerSecond that pages are read at, at most; by default limited only beside clients
    */
   static ClusterCut make(
-      BackupClient admin, List<String> keyspaces, OptionalLong bytesPerSecond, PrintStream err) {
+      BackupClient admin, List<String> keyspaces, Optional<Long> bytesPerSecond, PrintStream err) {
     long deadline = System.nanoTime() + IN_USE_MAX.toNanos();
     for (int attempt = 1; ; attempt++) {
       try {
@@ -105,7 +105,7 @@ final class ClusterCut implements CutSource {
 
   /** Empty if another cut for the same purpose is being read. */
   static Optional<ClusterCut> makeUnlessInUse(
-      BackupClient admin, CutScope scope, OptionalLong bytesPerSecond, PrintStream err) {
+      BackupClient admin, CutScope scope, Optional<Long> bytesPerSecond, PrintStream err) {
     try {
       return Optional.of(new ClusterCut(admin, scope, bytesPerSecond, err));
     } catch (CallFailedException failed) {

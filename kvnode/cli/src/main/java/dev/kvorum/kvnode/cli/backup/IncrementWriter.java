@@ -11,12 +11,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** Makes the next increment in a target, or the full backup that increments can follow. */
 record IncrementWriter(
-    VerifiedBackupWriter writer, BackupClient admin, OptionalLong bytesPerSecond) {
+    VerifiedBackupWriter writer, BackupClient admin, Optional<Long> bytesPerSecond) {
   /**
    * @param keyspaces none for all that have increments
    * @return empty if another run is under way

@@ -176,11 +176,7 @@ final class PartFormat {
 
     @Override
     public void close() throws IOException {
-      try (in) {
-        if (parser != null) {
-          parser.close();
-        }
-      }
+      in.close(); // the parser has nothing but buffers
     }
   }
 }

@@ -14,12 +14,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the usual lines of a part, in less than half the time of a JSON parser. It stops before the
- * first other line: a deletion, a very long line, or one with a rare escape or a further member.
+ * Reads the usual lines of a part, with less work than a JSON parser. It stops before the first
+ * other line: a deletion, a very long line, or one with a rare escape or a further member.
  */
 final class PlainRows {
 
-  static final int LINE_BYTES_MAX = 128 << 10;
+  private static final int LINE_BYTES_MAX = 128 << 10;
 
   private static final String ESCAPES = "\"\\nrt";
   private static final String ESCAPED = "\"\\\n\r\t";

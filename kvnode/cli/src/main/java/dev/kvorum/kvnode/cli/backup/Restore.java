@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -180,8 +179,7 @@ record Restore(
   /** A node that restarts loses its views. That must not cost the rows that are loaded. */
   private RowChecksum sum(RestorePlan plan, String id) throws IOException {
     for (int attempt = 1; ; attempt++) {
-      try (ClusterCut cut =
-          ClusterCut.make(admin, List.of(id), OptionalLong.of(Long.MAX_VALUE), err)) {
+      try (ClusterCut cut = ClusterCut.make(admin, List.of(id), Optional.of(Long.MAX_VALUE), err)) {
         return cut.sum(new RowProgress(err, "compared").withBytes(plan.progress()));
       } catch (CommandFailedException e) {
         if (attempt == SUM_ATTEMPTS || e.exitCode() == ExitCode.NOT_FOUND) {

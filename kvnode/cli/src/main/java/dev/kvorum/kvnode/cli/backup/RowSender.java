@@ -76,8 +76,8 @@ final class RowSender implements AutoCloseable {
     int bytesMax = requestBytes(quickestMillis.get());
     int heapBytesMax = traffic.isIdle() ? RowPage.BYTES_MAX : 0;
     for (BackupRow row : rows) {
-      long hash = Integer.toUnsignedLong(PartitionKey.hash(row.key()));
-      Gathered range = ranges.get((int) (hash * ranges.size() / HashRange.END));
+      Gathered range =
+          ranges.get(HashRange.indexAmongEven(ranges.size(), PartitionKey.hash(row.key())));
       int bytes = range.bytes + row.bytes();
       int heapBytes = bytes + range.rows.size() * PartWriter.ROW_OVERHEAD_BYTES;
       if (bytes > bytesMax && heapBytes > heapBytesMax) { // an idle cluster gets larger requests

@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /** The rows of a range at one moment, in key order, from a cut as a backup makes it. */
 public final class SnapshotRows {
@@ -66,8 +65,7 @@ public final class SnapshotRows {
     }
     try (var admin = new BackupClient(adminPorts, commandEnvironment);
         var cut =
-            ClusterCut.make(
-                admin, List.of(keyspace), OptionalLong.empty(), commandEnvironment.err())) {
+            ClusterCut.make(admin, List.of(keyspace), Optional.empty(), commandEnvironment.err())) {
       var snapshot = new SnapshotRows(cut, keyspace, range);
       try (var _ = snapshot.rows) {
         return reader.read(snapshot);

@@ -1,8 +1,10 @@
 package dev.kvorum.kvnode.cli.bulk;
 
 import dev.kvorum.client.http.Endpoints;
+import dev.kvorum.client.route.Murmur3;
 import dev.kvorum.kvnode.cli.format.Row;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
+import dev.kvorum.kvnode.meta.HashRange;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -17,7 +19,6 @@ import java.util.function.Supplier;
 final class RowDistributor {
 
   private final ImportState state;
-  private final KeyPartition partition;
   private final List<ImportBatchBuilder> builders = new ArrayList<>();
   private final List<BatchSender> senders = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
@@ -30,7 +31,6 @@ final class RowDistributor {
       ImportState state,
       LineListener listener) {
     this.state = state;
-    this.partition = new KeyPartition(connections);
     for (int i = 0; i < connections; i++) {
       BatchSender sender =
           new BatchSender(
@@ -68,9 +68,15 @@ final class RowDistributor {
     state.throwIfFailed(describe(progress));
   }
 
+  /**
+   * Each connection has a range of the hashes of the keys, so all lines of a key go over the same
+   * one, in order. For a key without a tag that hash also chooses the shard, so a request becomes
+   * few entries of logs. The keys of one tag are spread over all connections.
+   */
   void add(Row.Pair pair) throws IOException {
-    int keyHash = KeyPartition.hash(pair.key());
-    int connection = partition.of(keyHash);
+    byte[] key = pair.key().bytes();
+    int keyHash = Murmur3.hash(key, 0, key.length);
+    int connection = HashRange.indexAmongEven(builders.size(), keyHash);
     ImportBatchBuilder builder = builders.get(connection);
     Optional<ImportBatch> full = builder.add(pair, keyHash);
     if (builder.size() == 1) {

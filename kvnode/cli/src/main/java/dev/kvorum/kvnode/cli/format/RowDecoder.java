@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.cli.format;
 
-import java.nio.charset.StandardCharsets;
+import dev.kvorum.client.http.Surrogates;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -90,19 +90,10 @@ final class RowDecoder {
     if (text == null) {
       throw new IllegalArgumentException("it has no '" + name + "'");
     }
-    if (hasLoneSurrogate(string(text))) {
+    if (Surrogates.indexOfHalfPair(string(text)) >= 0) {
       throw new IllegalArgumentException("'" + name + "' has half a surrogate pair");
     }
     return new Content.Text(text.text());
-  }
-
-  private static boolean hasLoneSurrogate(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      if (Character.isSurrogate(text.charAt(i))) { // the encoder is too slow to ask it always
-        return !StandardCharsets.UTF_8.newEncoder().canEncode(text);
-      }
-    }
-    return false;
   }
 
   private static String string(JsonMember member) {

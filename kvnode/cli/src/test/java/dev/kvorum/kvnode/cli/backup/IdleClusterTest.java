@@ -28,7 +28,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -80,7 +80,7 @@ class IdleClusterTest {
 
   @Test
   void aBackupOfAnIdleClusterHasNoLimitUntilClientsCome() {
-    try (var cut = ClusterCut.make(admin, List.of(), OptionalLong.empty(), FixedCut.SILENT)) {
+    try (var cut = ClusterCut.make(admin, List.of(), Optional.empty(), FixedCut.SILENT)) {
       while (millisToRead(5, cut) >= 80) { // the last four take that long at 50 MiB a second
         assertFalse(Thread.interrupted(), "the time is over");
       }
@@ -94,7 +94,7 @@ class IdleClusterTest {
   @MethodSource
   void inDoubtAClusterIsBusy(String answer) {
     overview = answer;
-    try (var cut = ClusterCut.make(admin, List.of(), OptionalLong.empty(), FixedCut.SILENT)) {
+    try (var cut = ClusterCut.make(admin, List.of(), Optional.empty(), FixedCut.SILENT)) {
       readUntil(cut, () -> overviews.get() > 0);
       assertAtMost(50, cut);
     }
@@ -106,7 +106,7 @@ class IdleClusterTest {
 
   @Test
   void aGivenBandwidthHoldsForAnIdleClusterToo() {
-    try (var cut = ClusterCut.make(admin, List.of(), OptionalLong.of(30 * MIB), FixedCut.SILENT)) {
+    try (var cut = ClusterCut.make(admin, List.of(), Optional.of(30L * MIB), FixedCut.SILENT)) {
       assertAtMost(30, cut);
     }
   }

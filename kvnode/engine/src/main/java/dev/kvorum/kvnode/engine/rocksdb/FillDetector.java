@@ -13,7 +13,7 @@ final class FillDetector {
   static final int END_ROUNDS = 3;
 
   /** The bytes of a round with which a filling begins. */
-  static final long BEGIN_BYTES = 512 << 10;
+  private static final long BEGIN_BYTES = 512 << 10;
 
   /** It goes on with fewer, so that the family's settings don't flap. */
   private static final long GO_ON_BYTES = BEGIN_BYTES / 8;

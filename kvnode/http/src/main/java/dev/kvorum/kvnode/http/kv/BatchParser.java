@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.kvorum.client.http.Surrogates;
 import dev.kvorum.kvnode.http.common.EntityTags;
 import dev.kvorum.kvnode.http.common.EntityTags.Comparison;
 import dev.kvorum.kvnode.http.common.HttpLimits;
@@ -244,19 +245,10 @@ final class BatchParser {
     }
   }
 
-  /** Half a surrogate pair has no UTF-8: Java would write a question mark into the store. */
   private static byte[] utf8(BatchField member, String text) throws BadLine {
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (!Character.isSurrogate(c)) {
-        continue;
-      }
-      if (!Character.isHighSurrogate(c)
-          || ++i == text.length()
-          || !Character.isLowSurrogate(text.charAt(i))) {
-        throw new BadLine(
-            member.slug() + " has half a surrogate pair: give bytes as " + member.slug() + "64.");
-      }
+    if (Surrogates.indexOfHalfPair(text) >= 0) {
+      throw new BadLine(
+          member.slug() + " has half a surrogate pair: give bytes as " + member.slug() + "64.");
     }
     return text.getBytes(StandardCharsets.UTF_8);
   }

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 
 /**
- * Divides {@link HeapShare#ENGINE_BUFFERS}, in sixteenths of its guaranteed part. Write buffers and
- * LevelDB's open files also borrow, and give back when little is left to borrow.
+ * Divides {@link HeapShare#ENGINE_BUFFERS}, in sixteenths of its guaranteed part. Write buffers,
+ * key filters and LevelDB's open files also borrow, and give back when little is left to borrow.
  */
 final class EngineMemory {
 

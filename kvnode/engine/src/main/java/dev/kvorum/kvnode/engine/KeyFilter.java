@@ -48,17 +48,15 @@ final class KeyFilter {
     stages = more;
   }
 
-  /** Returns whether the key was unknown. */
-  boolean add(byte[] key) {
+  void add(byte[] key) {
     long hash = hash(key);
     if (mayContain(hash)) {
-      return false;
+      return;
     }
     AtomicLongArray last = stages[stages.length - 1];
     int word = wordOf(hash, last);
     last.setRelease(word, last.getPlain(word) | bitsOf(hash));
     room--;
-    return true;
   }
 
   private int nextStageWords() {

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.engine;
 
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -11,18 +12,22 @@ import org.jspecify.annotations.Nullable;
  * put of an import looks its key up, and an engine searches longest for a key that it lacks.
  *
  * <p>It keeps a {@link KeyFilter} of all keys since the first batch. It gives the filter up for
- * good when that finds no room in the heap, or when the filling has ended.
+ * good when that finds no room in the heap, or when it saves only few searches.
  */
 public final class NewKeysEngine extends DelegatingEngine {
 
-  /** After so many calls of {@link #trim} without a new key, the filling has ended. */
-  static final int IDLE_ROUNDS = 60;
+  /** After so many calls of {@link #trim}, the filter has to have paid off. */
+  static final int TRIAL_ROUNDS = 60;
+
+  /** The searches that it has to save in that time. Everyday writes of new keys are fewer. */
+  static final int SAVED_SEARCHES_MIN = 5_000;
 
   /** A filter of up to this size has only a few keys, and the filling may yet begin. */
   private static final long UNBEGUN_FILTER_BYTES_MAX = 4 << 10;
 
   private final MemoryShare memory;
   private final Predicate<byte[]> isReadByKey;
+  private final LongAdder savedSearches = new LongAdder();
 
   /** Guards the other fields, except for reads of {@link #filter}. */
   private final ReentrantLock writer = new ReentrantLock();
@@ -32,7 +37,7 @@ public final class NewKeysEngine extends DelegatingEngine {
 
   private boolean hasBegun;
   private long bytes;
-  private int idleRounds;
+  private int rounds;
 
   /**
    * @param memory its limit is what all filters together may still take
@@ -47,9 +52,11 @@ public final class NewKeysEngine extends DelegatingEngine {
   @Override
   public Optional<byte[]> get(byte[] key) {
     KeyFilter keys = filter;
-    return keys != null && isReadByKey.test(key) && !keys.mayContain(key)
-        ? Optional.empty()
-        : super.get(key);
+    if (keys != null && isReadByKey.test(key) && !keys.mayContain(key)) {
+      savedSearches.increment();
+      return Optional.empty();
+    }
+    return super.get(key);
   }
 
   @Override
@@ -74,8 +81,7 @@ public final class NewKeysEngine extends DelegatingEngine {
   public void trim() {
     if (writer.tryLock()) {
       try {
-        if (bytes > UNBEGUN_FILTER_BYTES_MAX
-            && (++idleRounds >= IDLE_ROUNDS || memory.limitBytes() < 0)) {
+        if (bytes > UNBEGUN_FILTER_BYTES_MAX && (hasFailedItsTrial() || memory.limitBytes() < 0)) {
           giveUp();
         }
       } finally {
@@ -96,6 +102,10 @@ public final class NewKeysEngine extends DelegatingEngine {
     super.close();
   }
 
+  private boolean hasFailedItsTrial() {
+    return ++rounds % TRIAL_ROUNDS == 0 && savedSearches.sumThenReset() < SAVED_SEARCHES_MIN;
+  }
+
   private boolean isEmpty() {
     if (appliedIndex() > 0) {
       return false;
@@ -112,9 +122,7 @@ public final class NewKeysEngine extends DelegatingEngine {
         if (keys.isFull() && !tryGrow(keys)) {
           return false;
         }
-        if (keys.add(change.key())) {
-          idleRounds = 0;
-        }
+        keys.add(change.key());
       }
     }
     return true;

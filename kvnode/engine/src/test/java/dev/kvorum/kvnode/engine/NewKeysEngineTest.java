@@ -74,22 +74,26 @@ class NewKeysEngineTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"full", "shrunk", "idle"})
+  @ValueSource(strings = {"full", "shrunk", "hardly used"})
   void givesItsHeapBackAndStillFindsAllKeys(String reason) {
     engine.apply(puts(1, 0, KEYS));
-    IntStream.range(1, NewKeysEngine.IDLE_ROUNDS).forEach(_ -> engine.trim());
-    engine.apply(puts(2, KEYS, KEYS + 10));
-    engine.trim();
+    assertEquals(0, found(KEYS, KEYS + 2 * NewKeysEngine.SAVED_SEARCHES_MIN));
+    IntStream.range(1, 2 * NewKeysEngine.TRIAL_ROUNDS).forEach(_ -> engine.trim());
     assertTrue(usedBytes.get() > 0);
 
     switch (reason) {
       case "full" -> limitBytes.set(usedBytes.get());
       case "shrunk" -> {
+        assertEquals(0, found(KEYS, 2 * KEYS));
         limitBytes.set(usedBytes.get() - 1);
         engine.trim();
         assertEquals(0, usedBytes.get());
       }
-      default -> IntStream.range(1, NewKeysEngine.IDLE_ROUNDS).forEach(_ -> engine.trim());
+      default -> {
+        assertEquals(0, found(KEYS, KEYS + 100));
+        engine.apply(puts(2, KEYS, KEYS + 100));
+        engine.trim();
+      }
     }
     engine.apply(puts(3, KEYS, 2 * KEYS));
 
@@ -100,7 +104,7 @@ class NewKeysEngineTest {
   @Test
   void waitsForAFillingThatHasNotBegun() {
     engine.apply(puts(1, 0, 3));
-    IntStream.range(0, 2 * NewKeysEngine.IDLE_ROUNDS).forEach(_ -> engine.trim());
+    IntStream.range(0, 2 * NewKeysEngine.TRIAL_ROUNDS).forEach(_ -> engine.trim());
     assertEquals(0, found(3, 10));
     assertEquals(0, behind.gets);
     engine.close();

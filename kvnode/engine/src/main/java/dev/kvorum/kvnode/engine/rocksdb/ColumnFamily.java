@@ -109,7 +109,7 @@ final class ColumnFamily {
   }
 
   Optional<byte[]> get(ReadOptions options, byte[] storedKey) {
-    fill.read();
+    fill.countGet();
     return lookUp(options, storedKey);
   }
 
@@ -160,7 +160,7 @@ final class ColumnFamily {
 
   /** Reuses an idle iterator if it can. */
   BoundedIterator iterator(Snapshot snapshot, KeyRange range) {
-    fill.read();
+    fill.countScan();
     Optional<BoundedIterator> idle = sharedDatabase.idleIterators().take(this);
     if (idle.isPresent() && idle.get().tryReuse(snapshot, range)) {
       return idle.get();

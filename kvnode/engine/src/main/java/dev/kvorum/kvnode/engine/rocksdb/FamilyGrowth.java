@@ -25,7 +25,7 @@ final class FamilyGrowth {
   /** Each further sorted run makes gets and short scans slower. */
   private static final int GROWN_RUNS_MAX = 12;
 
-  /** The first reads after a filling search so many runs at most. */
+  /** A family that is being filled is compacted when it has so many sorted runs. */
   private static final int FILLING_RUNS = 32;
 
   /** A family that is being filled gets the memtables of one that is so many times as large. */

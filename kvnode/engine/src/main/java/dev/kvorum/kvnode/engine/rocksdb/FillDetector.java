@@ -21,15 +21,21 @@ final class FillDetector {
   /** Reads are at most this part of the changes, and freed bytes this part of the added ones. */
   private static final int FEW_DIVISOR = 8;
 
+  /** A scan searches every sorted run, while their filters spare a get most of them. */
+  private static final int READS_PER_SCAN = 8;
+
   private final LongAdder reads = new LongAdder();
   private long changes;
   private long addedBytes;
   private long freedBytes;
   private int roundsLeft;
 
-  /** Counts a get or a scan. */
-  void read() {
+  void countGet() {
     reads.increment();
+  }
+
+  void countScan() {
+    reads.add(READS_PER_SCAN);
   }
 
   synchronized void written(int batchChanges, GarbageEstimate.Sample batch) {

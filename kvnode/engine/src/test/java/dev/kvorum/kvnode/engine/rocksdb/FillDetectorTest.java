@@ -25,15 +25,17 @@ class FillDetectorTest {
 
   @ParameterizedTest
   @CsvSource({
-    "1024, 0, 0, true",
-    "1024, 100, 400, true",
-    "400, 0, 0, false",
-    "1024, 300, 0, false",
-    "1024, 0, 1000, false"
+    "1024, 0, 0, 0, true",
+    "1024, 100, 400, 5, true",
+    "400, 0, 0, 0, false",
+    "1024, 300, 0, 0, false",
+    "1024, 0, 1000, 0, false",
+    "1024, 0, 0, 100, false"
   })
   void aFilledFamilyGrowsQuicklyLosesLittleAndIsHardlyRead(
-      int addedKibibytes, int freedKibibytes, int reads, boolean isFilling) {
-    IntStream.range(0, reads).forEach(_ -> fill.read());
+      int addedKibibytes, int freedKibibytes, int gets, int scans, boolean isFilling) {
+    IntStream.range(0, gets).forEach(_ -> fill.countGet());
+    IntStream.range(0, scans).forEach(_ -> fill.countScan());
     round(addedKibibytes, freedKibibytes);
     assertEquals(isFilling, fill.isFilling());
   }

@@ -14,8 +14,8 @@ public interface CutSource extends AutoCloseable {
   /** Reads the pages of a shard one after the other, from 0 on; several shards at a time. */
   RowPage page(CutShard shard, int number, int bytesMax);
 
-  /** Whether nobody is delayed by large pages at the moment. */
-  default boolean isUnlimited() {
+  /** Whether pages may be large at the moment, because they would delay no client. */
+  default boolean mayHurry() {
     return false;
   }
 

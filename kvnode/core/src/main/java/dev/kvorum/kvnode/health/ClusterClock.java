@@ -50,7 +50,7 @@ public final class ClusterClock implements Clock {
   private volatile Estimate estimate;
 
   /** The sum of the sleeps that the estimate includes. */
-  private volatile long sleptNanos;
+  private volatile long countedSleepNanos;
 
   private volatile List<Sample> conflicting = List.of();
 
@@ -180,7 +180,7 @@ public final class ClusterClock implements Clock {
   }
 
   private Estimate current() {
-    if (absences.sleptNanos() != sleptNanos) {
+    if (absences.sleptNanos() != countedSleepNanos) {
       addSleeps();
     }
     return estimate;
@@ -189,13 +189,13 @@ public final class ClusterClock implements Clock {
   /** The date goes on by a sleep. For the shards that is a jump, so no key ages by it. */
   private synchronized void addSleeps() {
     long slept = absences.sleptNanos();
-    if (slept != sleptNanos) {
-      long millis = millisOf(slept - sleptNanos);
+    if (slept != countedSleepNanos) {
+      long millis = millisOf(slept - countedSleepNanos);
       long offset = estimate.offsetMillis() + millis;
       DateJumps jumps = jumpsWith(offset, nanos());
       samples.clear();
       estimate = new Estimate(offset, estimate.wasAgreed(), nanos(), jumps);
-      sleptNanos = slept;
+      countedSleepNanos = slept;
     }
   }
 

@@ -28,7 +28,8 @@ final class ClientTraffic implements AutoCloseable {
   private static final double PROBES_PER_SECOND_MAX = 2;
 
   private final BackupClient admin;
-  private final Thread reader = Thread.ofVirtual().unstarted(this::readUntilInterrupted);
+  private final Thread reader =
+      Thread.ofVirtual().name("kv-client-traffic").unstarted(this::readUntilInterrupted);
   private long bytesUntilReading = BEGIN_BYTES;
   private volatile long idleUntilNanos = System.nanoTime();
 

@@ -163,7 +163,7 @@ final class ClusterCut implements CutSource {
   }
 
   @Override
-  public boolean isUnlimited() {
+  public boolean mayHurry() {
     return traffic.filter(ClientTraffic::isIdle).isPresent();
   }
 
@@ -302,7 +302,7 @@ final class ClusterCut implements CutSource {
           : BackupFailures.of(failed);
     }
     traffic.ifPresent(clients -> clients.transferred(page.length));
-    if (!isUnlimited()) {
+    if (!mayHurry()) {
       long now = System.nanoTime();
       LockSupport.parkNanos(rate.restNanos(page.length, now - begun, now));
     }

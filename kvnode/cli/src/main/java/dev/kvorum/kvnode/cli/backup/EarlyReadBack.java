@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.backup;
 import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,11 +19,13 @@ final class EarlyReadBack implements AutoCloseable {
   private static final int SHARDS_MAX = 32;
 
   private final BackupFolder folder;
+  private final PrintStream err;
   private final boolean hasRoom;
   private final Workers worker = new Workers("read-back", 1);
   private final Map<Manifest.Part, RowChecksum> sums = new ConcurrentHashMap<>();
 
-  EarlyReadBack(BackupFolder folder, Cut cut) {
+  EarlyReadBack(BackupFolder folder, Cut cut, PrintStream err) {
+    this.err = err;
     this.folder = folder;
     hasRoom = cut.keyspaces().stream().allMatch(each -> each.shards().size() <= SHARDS_MAX);
   }
@@ -32,7 +35,18 @@ final class EarlyReadBack implements AutoCloseable {
     if (hasRoom) {
       var _ =
           worker.start(
-              () -> sums.put(part, BackupReader.unpack(folder, part, folder.read(part), _ -> {})));
+              () -> {
+                read(part);
+                return part;
+              });
+    }
+  }
+
+  private void read(Manifest.Part part) {
+    try {
+      sums.put(part, BackupReader.unpack(folder, part, folder.read(part), _ -> {}));
+    } catch (IOException | DamagedBackupException e) {
+      err.println("will read " + part.name() + " again, as reading it failed: " + e.getMessage());
     }
   }
 
@@ -40,12 +54,15 @@ final class EarlyReadBack implements AutoCloseable {
    * The sums of the parts that were read, and that the target still has: somebody may have taken
    * the folder for an abandoned one meanwhile.
    */
-  Map<Manifest.Part, RowChecksum> sums() throws IOException {
-    if (!sums.isEmpty()) {
-      Set<String> stored = Set.copyOf(folder.ownFiles());
+  Map<Manifest.Part, RowChecksum> sums() {
+    try {
+      Set<String> stored = sums.isEmpty() ? Set.of() : Set.copyOf(folder.ownFiles());
       sums.keySet().removeIf(part -> !stored.contains(folder.name().path(part.name())));
+      return sums;
+    } catch (IOException e) {
+      err.println("will read all parts again, as listing them failed: " + e.getMessage());
+      return Map.of();
     }
-    return sums;
   }
 
   @Override

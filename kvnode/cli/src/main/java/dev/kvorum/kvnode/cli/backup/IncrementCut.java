@@ -86,8 +86,8 @@ final class IncrementCut implements CutSource {
   }
 
   @Override
-  public boolean isUnlimited() {
-    return cut.isUnlimited();
+  public boolean mayHurry() {
+    return cut.mayHurry();
   }
 
   @Override

@@ -29,7 +29,9 @@ final class MergedRows implements AutoCloseable {
   /** Small enough that a page delays no other message between two nodes for long. */
   private static final int PAGE_BYTES_MAX = 256 << 10;
 
-  /** A few shards share so much for larger pages, while those delay nobody. */
+  /**
+   * On an idle cluster, the pages of all shards may grow until they have so many bytes together.
+   */
   private static final int LARGE_PAGES_BYTES = 4 << 20;
 
   private final CutSource source;
@@ -75,7 +77,7 @@ final class MergedRows implements AutoCloseable {
 
   private int pageBytes() {
     int bytes = Math.clamp(PAGES_BYTES / shards, PAGE_BYTES_MIN, PAGE_BYTES_MAX);
-    return source.isUnlimited()
+    return source.mayHurry()
         ? Math.clamp(LARGE_PAGES_BYTES / shards, bytes, RowPage.BYTES_MAX)
         : bytes;
   }

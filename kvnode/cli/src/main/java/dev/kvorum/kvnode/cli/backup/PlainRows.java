@@ -103,7 +103,7 @@ final class PlainRows {
         return Arrays.copyOf(unescaped, length);
       }
       if (next == '\\') {
-        int escape = bytes[++i] == '"' ? 0 : ESCAPES.indexOf(bytes[i]);
+        int escape = bytes[++i] == '"' ? 0 : ESCAPES.indexOf(bytes[i]); // JSON has many quotes
         if (escape < 0) {
           return null;
         }

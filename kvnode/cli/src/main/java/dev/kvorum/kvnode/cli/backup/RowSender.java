@@ -29,7 +29,10 @@ final class RowSender implements AutoCloseable {
    */
   private static final int REQUESTS_MAX = 2;
 
-  /** A node rests after each request, so an idle one needs more to stay busy. */
+  /**
+   * Without clients, full collections delay nobody. More requests then fill the pauses that a node
+   * makes after each one.
+   */
   private static final int REQUESTS_MAX_WHILE_IDLE = 6;
 
   /** The writes of clients wait behind a request, in the log and between the nodes. */
@@ -74,13 +77,13 @@ final class RowSender implements AutoCloseable {
 
   void add(List<BackupRow> rows) throws IOException {
     int bytesMax = requestBytes(quickestMillis.get());
-    int heapBytesMax = traffic.isIdle() ? RowPage.BYTES_MAX : 0;
+    boolean isIdle = traffic.isIdle();
     for (BackupRow row : rows) {
       Gathered range =
           ranges.get(HashRange.indexAmongEven(ranges.size(), PartitionKey.hash(row.key())));
       int bytes = range.bytes + row.bytes();
       int heapBytes = bytes + range.rows.size() * PartWriter.ROW_OVERHEAD_BYTES;
-      if (bytes > bytesMax && heapBytes > heapBytesMax) { // an idle cluster gets larger requests
+      if (bytes > bytesMax && (!isIdle || heapBytes > RowPage.BYTES_MAX)) {
         send(range);
       }
       range.rows.add(row);

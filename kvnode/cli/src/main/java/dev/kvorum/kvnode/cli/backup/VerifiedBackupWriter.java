@@ -28,7 +28,7 @@ record VerifiedBackupWriter(
       CutSource source, String kind, BackupFolder folder, Map<String, Manifest.Chain> chains)
       throws IOException, DamagedBackupException {
     Manifest written;
-    var early = new EarlyReadBack(folder, source.cut());
+    var early = new EarlyReadBack(folder, source.cut(), err);
     try (early;
         source) {
       err.println("writing " + folder.name().describe());

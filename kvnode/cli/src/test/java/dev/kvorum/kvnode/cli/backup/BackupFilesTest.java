@@ -12,7 +12,9 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -151,6 +154,31 @@ class BackupFilesTest {
           return content;
         };
     assertNotVerified(FixedCut.of(FixedCut.randomRows(9)), "000001.ndjson.gz is missing");
+  }
+
+  @Test
+  void failuresOfTheEarlyReadingAreToldAndThePartsAreReadAgain() throws Exception {
+    var reads = new Semaphore(0);
+    var firstPart = new AtomicReference<byte[]>();
+    target.request = reads::release;
+    target.stores =
+        (path, content) -> {
+          if (path.endsWith("manifest.json")) {
+            assertTrue(assertDoesNotThrow(() -> reads.tryAcquire(2, 30, TimeUnit.SECONDS)));
+            target.files.put(path("default/000001.ndjson.gz"), firstPart.get());
+            target.listsFail = true;
+          } else if (path.endsWith("000001.ndjson.gz")) {
+            firstPart.set(content);
+            return new byte[0];
+          }
+          return content;
+        };
+    var err = new ByteArrayOutputStream();
+    FixedCut.of(FixedCut.randomRows(9)).backUp(repository(false), new PrintStream(err));
+
+    assertTrue(target.files.containsKey(path("verified.json")));
+    assertTrue(err.toString().contains("will read default/000001.ndjson.gz again"), err.toString());
+    assertTrue(err.toString().contains("will read all parts again"), err.toString());
   }
 
   @Test

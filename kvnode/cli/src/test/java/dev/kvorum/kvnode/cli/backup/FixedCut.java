@@ -47,8 +47,12 @@ record FixedCut(
   }
 
   Manifest backUp(BackupRepository repository) throws IOException, DamagedBackupException {
-    return new VerifiedBackupWriter(repository, "1.2.3", PART_BYTES, SILENT)
-        .make(this, Manifest.CUT);
+    return backUp(repository, SILENT);
+  }
+
+  Manifest backUp(BackupRepository repository, PrintStream err)
+      throws IOException, DamagedBackupException {
+    return new VerifiedBackupWriter(repository, "1.2.3", PART_BYTES, err).make(this, Manifest.CUT);
   }
 
   @Override

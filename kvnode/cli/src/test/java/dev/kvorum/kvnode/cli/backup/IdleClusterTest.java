@@ -58,6 +58,7 @@ class IdleClusterTest {
   private final AtomicInteger overviews = new AtomicInteger();
   private final List<List<BackupRow>> loads = new CopyOnWriteArrayList<>();
   private volatile String overview = IDLE;
+  private volatile String lastPageQuery = "";
 
   IdleClusterTest() throws IOException {
     server.createContext("/", this::handle);
@@ -85,9 +86,27 @@ class IdleClusterTest {
         assertFalse(Thread.interrupted(), "the time is over");
       }
       overview = BUSY;
-      readUntil(cut, () -> !cut.isUnlimited());
+      readUntil(cut, () -> !cut.mayHurry());
       assertAtMost(50, cut);
     }
+  }
+
+  @Test
+  void aBackupAsksForLargePagesOnlyWhileTheClusterIsIdle() throws IOException {
+    overview = BUSY;
+    try (var cut = ClusterCut.make(admin, List.of(), Optional.empty(), FixedCut.SILENT)) {
+      assertEquals(256 << 10, bytesOfNextPages(cut));
+      overview = IDLE;
+      readUntil(cut, cut::mayHurry);
+      assertEquals(RowPage.BYTES_MAX, bytesOfNextPages(cut));
+    }
+  }
+
+  private int bytesOfNextPages(ClusterCut cut) throws IOException {
+    try (var rows = new MergedRows(cut, cut.cut().keyspaces().getFirst())) {
+      assertTrue(rows.hasNext());
+    }
+    return Integer.parseInt(lastPageQuery.replaceAll(".*bytes=(\\d+).*", "$1"));
   }
 
   @ParameterizedTest
@@ -156,7 +175,7 @@ class IdleClusterTest {
   /** Reads for a second. */
   private static void assertAtMost(int mebibytesPerSecond, ClusterCut cut) {
     assertTrue(millisToRead(mebibytesPerSecond + 1, cut) >= 1_000);
-    assertFalse(cut.isUnlimited());
+    assertFalse(cut.mayHurry());
   }
 
   private static long millisToRead(int pages, ClusterCut cut) {
@@ -198,6 +217,7 @@ class IdleClusterTest {
       ModelAdminPort.answer(
           exchange, 201, Manifest.JSON.writeValueAsBytes(FixedCut.of(List.of()).cut()));
     } else if (path.equals("/admin/cuts/0/rows")) {
+      lastPageQuery = exchange.getRequestURI().getQuery();
       exchange.getResponseHeaders().set("Content-Type", "application/octet-stream");
       ModelAdminPort.answer(exchange, 200, PAGE);
     } else {

@@ -21,6 +21,8 @@ final class MemoryTarget implements BackupTarget {
   /** Writes and deletions that succeed; after them the target is gone. */
   int changesLeft = Integer.MAX_VALUE;
 
+  boolean listsFail;
+
   /** Runs for each request that S3 would need to read or list. */
   Runnable request = () -> {};
 
@@ -40,7 +42,10 @@ final class MemoryTarget implements BackupTarget {
   }
 
   @Override
-  public List<String> list(String folder, String from, String to) {
+  public List<String> list(String folder, String from, String to) throws IOException {
+    if (listsFail) {
+      throw new IOException("no listing");
+    }
     listed.add(folder);
     return BackupTarget.inRange(
         inPages(files.subMap(folder, folder + END).keySet()), folder, from, to);

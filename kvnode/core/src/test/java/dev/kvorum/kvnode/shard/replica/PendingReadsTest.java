@@ -25,7 +25,10 @@ class PendingReadsTest {
   private static final ReadResult BY_ROUND = new ReadResult.Granted(Optional.empty());
   private static final ReadResult NO_LEADER = new ReadResult.Refused(new Outcome.NoLeader());
 
-  private final PendingReads reads = new PendingReads(0, LAST_TOKEN, lease -> lease.term() != 0);
+  private final FakeClock clock = new FakeClock();
+  private final PendingReads reads =
+      new PendingReads(
+          0, LAST_TOKEN, lease -> lease.hasTimeLeft(clock, RaftOptions.DEFAULT.leaseNanos()));
   private RaftCore follower;
 
   /** A follower of replica 2; each read index request to the leader shows as a message. */
@@ -181,7 +184,8 @@ class PendingReadsTest {
   void aLeaseGrantsWithoutARoundFromTheCommitIndexOn() {
     RaftCore leader = alone();
     List<ReadResult> read = new ArrayList<>();
-    long now = 2_000 * MILLI;
+    clock.passMillis(1_000);
+    long now = clock.nanos();
     leader.tick(now);
     leader.read(0); // it was quiescent
     leader.effects();
@@ -195,6 +199,12 @@ class PendingReadsTest {
     var lease = new ReadResult.Lease(leader.leaseUntilNanos(), leader.leaseTerm());
     assertEquals(List.of(new ReadResult.Granted(Optional.of(lease))), read);
     assertEquals(now, reads.freshAsOfNanos());
+
+    clock.nanos = leader.leaseUntilNanos();
+    reads.add(
+        new PendingRead(PendingRead.Proof.LEASE, Long.MAX_VALUE, read::add), leader, clock.nanos);
+    reads.applied(leader.commit());
+    assertEquals(1, read.size(), "a lease that has ended grants nothing");
   }
 
   @Test

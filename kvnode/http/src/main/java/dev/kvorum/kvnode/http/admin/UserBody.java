@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.client.admin.AdminBodies;
 import dev.kvorum.client.admin.AdminLevel;
 import dev.kvorum.client.admin.UserInfo;
+import dev.kvorum.client.http.Surrogates;
 import dev.kvorum.kvnode.access.Grant;
 import dev.kvorum.kvnode.access.RateLimits;
 import dev.kvorum.kvnode.access.Right;
@@ -125,7 +126,7 @@ final class UserBody {
           "A grant's 'keyspace' is * for all, or a name, which " + Keyspace.NAME_FORM);
     }
     String prefix = text(json, "prefix");
-    if (!StandardCharsets.UTF_8.newEncoder().canEncode(prefix)
+    if (Surrogates.indexOfHalfPair(prefix) >= 0
         || prefix.getBytes(StandardCharsets.UTF_8).length > Grant.PREFIX_BYTES_MAX) {
       throw JsonRequestBody.bad(
           "A grant's 'prefix' has up to %d bytes of UTF-8.".formatted(Grant.PREFIX_BYTES_MAX));

@@ -12,11 +12,17 @@ final class FillDetector {
   /** A filling ends after so many rounds that don't look like one. */
   static final int END_ROUNDS = 3;
 
-  /** The bytes of a round with which a filling begins. */
-  private static final long BEGIN_BYTES = 512 << 10;
+  /**
+   * A filling begins when rounds that look like one have added so many bytes. A few large values
+   * must not begin one: at each change of settings, RocksDB writes those of all families to a file.
+   */
+  private static final long BEGIN_BYTES = 8 << 20;
 
-  /** It goes on with fewer, so that the family's settings don't flap. */
-  private static final long GO_ON_BYTES = BEGIN_BYTES / 8;
+  /** The least that each of those rounds adds. */
+  private static final long ROUND_BYTES_MIN = 512 << 10;
+
+  /** A filling goes on with less, so that the family's settings don't flap. */
+  private static final long GO_ON_BYTES = ROUND_BYTES_MIN / 8;
 
   /** Reads are at most this part of the changes, and freed bytes this part of the added ones. */
   private static final int FEW_DIVISOR = 8;
@@ -29,6 +35,7 @@ final class FillDetector {
   private long addedBytes;
   private long freedBytes;
   private int roundsLeft;
+  private long filledBytes;
 
   void countGet() {
     reads.increment();
@@ -45,7 +52,7 @@ final class FillDetector {
   }
 
   synchronized boolean isFilling() {
-    return roundsLeft > 0;
+    return filledBytes >= BEGIN_BYTES;
   }
 
   /** Called about once a second. */
@@ -53,8 +60,13 @@ final class FillDetector {
     boolean looksLikeFilling =
         reads.sumThenReset() <= changes / FEW_DIVISOR
             && freedBytes <= addedBytes / FEW_DIVISOR
-            && addedBytes >= (isFilling() ? GO_ON_BYTES : BEGIN_BYTES);
-    roundsLeft = looksLikeFilling ? END_ROUNDS : Math.max(0, roundsLeft - 1);
+            && addedBytes >= (isFilling() ? GO_ON_BYTES : ROUND_BYTES_MIN);
+    if (looksLikeFilling) {
+      roundsLeft = END_ROUNDS;
+      filledBytes += addedBytes;
+    } else if (roundsLeft > 0 && --roundsLeft == 0) {
+      filledBytes = 0;
+    }
     changes = 0;
     addedBytes = 0;
     freedBytes = 0;

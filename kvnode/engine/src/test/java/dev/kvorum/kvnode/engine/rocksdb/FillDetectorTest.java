@@ -34,15 +34,26 @@ class FillDetectorTest {
   })
   void aFilledFamilyGrowsQuicklyLosesLittleAndIsHardlyRead(
       int addedKibibytes, int freedKibibytes, int gets, int scans, boolean isFilling) {
-    IntStream.range(0, gets).forEach(_ -> fill.countGet());
-    IntStream.range(0, scans).forEach(_ -> fill.countScan());
-    round(addedKibibytes, freedKibibytes);
+    for (int i = 0; i < 30; i++) {
+      IntStream.range(0, gets).forEach(_ -> fill.countGet());
+      IntStream.range(0, scans).forEach(_ -> fill.countScan());
+      round(addedKibibytes, freedKibibytes);
+    }
     assertEquals(isFilling, fill.isFilling());
   }
 
   @Test
+  void largeValuesNowAndThenAreNoFilling() {
+    for (int i = 0; i < 30; i++) {
+      round(2048, 0);
+      assertFalse(fill.isFilling());
+      IntStream.range(0, FillDetector.END_ROUNDS).forEach(_ -> round(0, 0));
+    }
+  }
+
+  @Test
   void aFillingOutlastsSlowRoundsAndShortPauses() {
-    round(1024, 0);
+    round(8192, 0);
     for (int i = 0; i < 10; i++) {
       IntStream.range(1, FillDetector.END_ROUNDS).forEach(_ -> round(0, 0));
       assertTrue(fill.isFilling());
@@ -62,7 +73,9 @@ class FillDetectorTest {
         engine.flush();
         var batch = new Batch(index);
         for (int i = 0; i < CHANGES; i++) {
-          batch.put(ByteBuffer.allocate(8).putInt(index).putInt(i).array(), new byte[200]);
+          batch.put(
+              ByteBuffer.allocate(8).putInt(index).putInt(i).array(),
+              new byte[index == 1 ? 3_000 : 200]);
         }
         engine.apply(batch);
         store.maintain(0);

@@ -156,9 +156,8 @@ public final class ClusterClock implements Clock {
     samples.put(node, new Sample(report.ownMillis() - answeredMillis, askedNanos + FRESH_NANOS));
     if (report.expectedMillis().isPresent()) {
       long offset = report.expectedMillis().getAsLong() - answeredMillis;
-      if (estimate.wasAgreed()) {
-        absences.isBehindPeer(offset - latestKnownOffset(node, offset));
-      } else {
+      countAbsence(node, offset);
+      if (!estimate.wasAgreed()) {
         estimate = new Estimate(offset, true, askedNanos, report.jumps());
       }
       expectedByPeers.put(node, new Sample(offset, askedNanos + FRESH_NANOS));
@@ -167,16 +166,23 @@ public final class ClusterClock implements Clock {
 
   /**
    * A lead counts as an absence only once, though the answers of several nodes and a step of this
-   * machine's date may all show it.
+   * machine's date may all show it. A node may also have been paused before it knew any date but
+   * that of its machine.
+   *
+   * @param teller the node that has told the date; this node for the date of a majority
    */
-  private long latestKnownOffset(long node, long offsetMillis) {
-    if (Math.abs(ownOffsetMillis() - offsetMillis) <= TOLERANCE_MILLIS) {
-      return offsetMillis;
+  private void countAbsence(long teller, long offsetMillis) {
+    long ownOffset = ownOffsetMillis();
+    if (Math.abs(ownOffset - offsetMillis) > TOLERANCE_MILLIS) {
+      long known =
+          expectedByPeers.entrySet().stream()
+              .filter(
+                  peer ->
+                      peer.getKey() == teller || nanos() - peer.getValue().freshUntilNanos() < 0)
+              .mapToLong(peer -> peer.getValue().offsetMillis())
+              .reduce(estimate.wasAgreed() ? estimate.offsetMillis() : ownOffset, Math::max);
+      absences.isBehindPeer(offsetMillis - known);
     }
-    return expectedByPeers.entrySet().stream()
-        .filter(peer -> peer.getKey() == node || nanos() - peer.getValue().freshUntilNanos() < 0)
-        .mapToLong(peer -> peer.getValue().offsetMillis())
-        .reduce(estimate.offsetMillis(), Math::max);
   }
 
   private Estimate current() {
@@ -272,6 +278,7 @@ public final class ClusterClock implements Clock {
       return;
     }
     wentBackNanos = OptionalLong.empty();
+    countAbsence(self, offset);
     DateJumps jumps = jumpsWith(offset, now);
     long[] freshFor =
         agreeing.stream().mapToLong(sample -> sample.freshUntilNanos() - now).sorted().toArray();

@@ -15,9 +15,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterClockTest {
@@ -124,12 +128,14 @@ class ClusterClockTest {
   }
 
   /**
-   * All clocks of this machine stand still, and its date is corrected before or after the pings.
+   * All clocks of this machine stand still, and its date is corrected before or after the pings. A
+   * node that has just started has not yet agreed on a date.
    */
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aPauseOfTheMachineCountsOnceThoughTwoSignsShowIt(boolean isCorrectedFirst) {
-    hear(3, 0, 0, 0);
+  @MethodSource("allCombinations")
+  void aPauseOfTheMachineCountsOnceThoughTwoSignsShowIt(
+      boolean isCorrectedFirst, boolean hasAgreed, boolean haveOthersAgreed) {
+    hear(3, new long[hasAgreed ? 3 : 1]);
     clock.away().tick(new EventLog(own, new ClusterMap()));
     long before = own.nanos();
     right.passMillis(35_000);
@@ -139,12 +145,18 @@ class ClusterClockTest {
     for (int node = 1; node < 3; node++) {
       long date = right.wallMillis();
       pass(1);
-      clock.heard(node, new DateReport(date, OptionalLong.of(date), DateJumps.NONE), own.nanos());
+      OptionalLong expected = haveOthersAgreed ? OptionalLong.of(date) : OptionalLong.empty();
+      clock.heard(node, new DateReport(date, expected, DateJumps.NONE), own.nanos());
       clock.compare(List.of(0L, 1L, 2L));
     }
     own.jumpMillis(right.wallMillis() - own.wallMillis());
 
     assertEquals(35e9, clock.away().missedSince(before), 1e7);
+  }
+
+  static Stream<Arguments> allCombinations() {
+    return IntStream.range(0, 8)
+        .mapToObj(i -> Arguments.of(i % 2 == 0, i / 2 % 2 == 0, i / 4 == 0));
   }
 
   /** The first nodes answer a ping, with clocks that are so far off. The first one is this node. */

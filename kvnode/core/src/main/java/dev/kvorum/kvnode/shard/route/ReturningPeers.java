@@ -59,11 +59,9 @@ public final class ReturningPeers {
     heard(node);
   }
 
-  /** A new process has no old writes. */
+  /** The node's silence still counts: its new process may have begun long ago, and been paused. */
   void restarted(long node) {
-    long now = clock.nanos();
-    contacts.put(node, new Contact(now, now));
-    restartedNanos.put(node, now);
+    restartedNanos.put(node, clock.nanos());
   }
 
   /** The node has answered a ping, and this node has compared their dates. */

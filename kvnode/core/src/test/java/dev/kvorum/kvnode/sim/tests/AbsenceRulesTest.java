@@ -99,6 +99,17 @@ class AbsenceRulesTest {
         });
   }
 
+  /** The leader meets the node's new process only after its pause. */
+  @Test
+  void ruleA31_noWriteTakesEffectTwiceIfTheNodeHasRestartedUnnoticed() {
+    SimNode absent = cluster.others(cluster.leader()).getFirst();
+    cluster.isolate(absent);
+    cluster.kill(absent);
+    cluster.boot(absent);
+    cluster.pass(6_000);
+    repeatWritesDuringAbsence(Way.MACHINE_PAUSE, absent, () -> cluster.rejoin(absent));
+  }
+
   /** The answers to its pings, which would show its absence, are late. */
   @Test
   void ruleA31_noWriteTakesEffectTwiceIfTheReturningNodeIsAskedToLead() {

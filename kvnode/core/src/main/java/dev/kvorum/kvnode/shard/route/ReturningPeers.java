@@ -59,9 +59,14 @@ public final class ReturningPeers {
     heard(node);
   }
 
-  /** The node's silence still counts: its new process may have begun long ago, and been paused. */
+  /**
+   * The silence of a known node still counts: its new process may have begun long ago, and been
+   * paused. That of a new member counts from now.
+   */
   void restarted(long node) {
-    restartedNanos.put(node, clock.nanos());
+    long now = clock.nanos();
+    contacts.putIfAbsent(node, new Contact(now, now));
+    restartedNanos.put(node, now);
   }
 
   /** The node has answered a ping, and this node has compared their dates. */

@@ -110,6 +110,18 @@ class AbsenceRulesTest {
     repeatWritesDuringAbsence(Way.MACHINE_PAUSE, absent, () -> cluster.rejoin(absent));
   }
 
+  /** Until the pause ends, the leader knows the node only from the map. */
+  @Test
+  void ruleA31_noWriteTakesEffectTwiceIfTheNodeHasJoinedUnheard() {
+    SimNode leader = cluster.leader();
+    SimNode absent = cluster.add();
+    cluster.cut(absent, leader);
+    cluster.join(absent);
+    cluster.until("it has the map", () -> absent.map().isPresent());
+    cluster.pass(6_000);
+    repeatWritesDuringAbsence(Way.MACHINE_PAUSE, absent, () -> cluster.rejoin(absent));
+  }
+
   /** The answers to its pings, which would show its absence, are late. */
   @Test
   void ruleA31_noWriteTakesEffectTwiceIfTheReturningNodeIsAskedToLead() {
@@ -202,6 +214,20 @@ class AbsenceRulesTest {
     SimNode absent = cluster.others(cluster.leader()).getFirst();
     way.leave(absent, 20_000);
     assertInstanceOf(Outcome.Created.class, cluster.write(absent, Commands.put("k", "v")));
+  }
+
+  @Test
+  void aNewNodeOfAnOldClusterWasNotAbsent() {
+    cluster.pass(2 * MINUTE);
+    SimNode newcomer = cluster.add();
+    cluster.join(newcomer);
+    cluster.until("it is in", () -> newcomer.state() == SimNode.State.UP);
+    cluster.until("it has the map", () -> newcomer.map().isPresent());
+    long begunNanos = cluster.now();
+
+    assertInstanceOf(Outcome.Created.class, cluster.write(newcomer, Commands.put("k", "v")));
+    long waitedMillis = (cluster.now() - begunNanos) / MILLI;
+    assertTrue(waitedMillis < 1_000, "the write has waited for " + waitedMillis + " ms");
   }
 
   @Test

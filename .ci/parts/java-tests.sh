@@ -47,6 +47,6 @@ expect_tests() {
   [ "$reported" -gt "$skipped" ] || fail "no test of $part has run"
   IFS=, read -ra patterns <<<"$(selection classes)"
   for pattern in "${patterns[@]%%#*}"; do
-    [[ $pattern = *[*!]* ]] || [ -n "$(find . -name "TEST-*.$pattern.xml")" ] || fail "$pattern has not run"
+    [[ $pattern = *[*!]* ]] || [ -n "$(find . -name "TEST-*.$pattern.xml" -o -name "TEST-$pattern.xml")" ] || fail "$pattern has not run"
   done
 }

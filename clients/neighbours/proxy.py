@@ -83,7 +83,7 @@ class Proxy(ThreadingHTTPServer):
         """Callers that give up close their connections at any moment."""
         try:
             raise
-        except (ConnectionError, ssl.SSLError, http.client.HTTPException):
+        except ConnectionError, ssl.SSLError, http.client.HTTPException:
             pass
         except Exception:
             super().handle_error(request, client_address)

@@ -12,23 +12,6 @@ from cryptography.hazmat.primitives import hashes, serialization
 import kvorum
 from kvorum._credentials import parse_cas
 
-DEFAULT_FLAGS = {
-    "of this Python": None,
-    "before 3.13": ssl.VERIFY_X509_TRUSTED_FIRST,
-    "since 3.13": ssl.VERIFY_X509_TRUSTED_FIRST | ssl.VERIFY_X509_PARTIAL_CHAIN | ssl.VERIFY_X509_STRICT,
-}
-
-
-@pytest.fixture(autouse=True, params=DEFAULT_FLAGS)
-def default_flags(request, monkeypatch):
-    def create_context(**options):
-        context = create_default_context(**options)
-        context.verify_flags = DEFAULT_FLAGS[request.param] or context.verify_flags
-        return context
-
-    create_default_context = ssl.create_default_context
-    monkeypatch.setattr(ssl, "create_default_context", create_context)
-
 
 def without_key_usage(root):
     """Returns the certificate as a plain `openssl req -x509` makes it."""

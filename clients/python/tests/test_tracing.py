@@ -175,6 +175,6 @@ def test_a_call_takes_no_import_lock(start_node, monkeypatch):
     with kvorum.Client(node.config) as client, traced() as trace:
         client.keyspace().get("a")
         with monkeypatch.context() as patch:
-            patch.setattr("importlib._bootstrap._gcd_import", None)
+            patch.setattr("importlib._bootstrap._get_module_lock", None)
             client.keyspace().get("a")
     assert [trace_of(request) for request in node.requests] == [trace] * 2

@@ -3,15 +3,13 @@
 import json
 import re
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
 import h11
 
 from ._connection import Connection
 from ._failure import Failure
 from ._interrupts import raise_interrupt
-
-T = TypeVar("T")
 
 Row = dict[str, Any]
 
@@ -30,7 +28,7 @@ class Answer:
         self.headers = {name.lower().decode(): value.decode("latin-1") for name, value in head.headers.raw_items()}
         self.body = b""
 
-    def read_with(self, read: Callable[["Answer"], T]) -> T:
+    def read_with[T](self, read: Callable[[Answer], T]) -> T:
         """Raises only `Failure`, whatever the answer has."""
         try:
             return read(self)

@@ -4,7 +4,6 @@ import math
 import time
 from collections.abc import Callable
 from functools import partial
-from typing import TypeVar
 
 from ._answer import Answer
 from ._call import Call
@@ -13,8 +12,6 @@ from ._connection import Connection
 from ._endpoint import MAX_SILENCE, Endpoint
 from ._failure import Failure
 from ._pool import Pool
-
-T = TypeVar("T")
 
 _MAX_NODE_TIMEOUT = 60
 
@@ -39,7 +36,7 @@ class Attempt:
             self._waiting = Patience(time_left, call.deadline, self._connecting.on_silence)
             self._node_timeout = max(self._node_timeout, time_left / 2)
 
-    async def run(self, read: Callable[[Answer], T]) -> T:
+    async def run[T](self, read: Callable[[Answer], T]) -> T:
         """`read` takes each answer that isn't a node's error, and may raise a `Failure`."""
         try:
             answer = await self._exchange()

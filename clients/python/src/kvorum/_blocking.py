@@ -1,12 +1,10 @@
 """The blocking client. Its methods have the signatures and the documentation of those for asyncio."""
 
-from __future__ import annotations
-
 import inspect
 import weakref
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
 from functools import partial, wraps
-from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
+from typing import Any, Concatenate
 
 from ._client import AsyncKeyspace
 from ._config import Config
@@ -19,17 +17,15 @@ from ._threads import finish
 from ._transaction import AsyncTransaction
 from ._watch import AsyncWatch
 
-P = ParamSpec("P")
-T = TypeVar("T")
-R = TypeVar("R")
 
-
-class _Wrapper(Generic[T]):
+class _Wrapper[T]:
     def __init__(self, inner: T) -> None:
         self._inner = inner
 
 
-def _converted(method: Callable[Concatenate[Any, P], T], convert: Callable[[T], R]) -> Callable[Concatenate[Any, P], R]:
+def _converted[**P, T, R](
+    method: Callable[Concatenate[Any, P], T], convert: Callable[[T], R]
+) -> Callable[Concatenate[Any, P], R]:
     @wraps(method)
     def call(self: _Wrapper[Any], /, *args: P.args, **kwargs: P.kwargs) -> R:
         return convert(method(self._inner, *args, **kwargs))
@@ -37,15 +33,17 @@ def _converted(method: Callable[Concatenate[Any, P], T], convert: Callable[[T], 
     return call
 
 
-def _blocking(method: Callable[Concatenate[Any, P], Coroutine[Any, Any, T]]) -> Callable[Concatenate[Any, P], T]:
+def _blocking[**P, T](
+    method: Callable[Concatenate[Any, P], Coroutine[Any, Any, T]],
+) -> Callable[Concatenate[Any, P], T]:
     return _converted(method, lambda call: finish(call))
 
 
-def _same(method: Callable[Concatenate[Any, P], T]) -> Callable[Concatenate[Any, P], T]:
+def _same[**P, T](method: Callable[Concatenate[Any, P], T]) -> Callable[Concatenate[Any, P], T]:
     return _converted(method, lambda result: result)
 
 
-async def _next(items: AsyncIterator[T]) -> T | None:
+async def _next[T](items: AsyncIterator[T]) -> T | None:
     return await anext(items, None)
 
 
@@ -164,7 +162,7 @@ class Keyspace(_Wrapper[AsyncKeyspace]):
     watch = _converted(AsyncKeyspace.watch, Watch)
     lock = _converted(AsyncKeyspace.lock, _guarded)
 
-    def transact(self, function: Callable[[Transaction], T]) -> T:
+    def transact[T](self, function: Callable[[Transaction], T]) -> T:
         """See `AsyncKeyspace.transact`."""
         if inspect.iscoroutinefunction(function):
             raise TypeError("an async function needs AsyncClient")

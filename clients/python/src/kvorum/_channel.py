@@ -10,14 +10,12 @@ import ssl
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any, TypeVar
+from typing import Any
 
 from ._endpoint import MAX_SILENCE
 from ._failure import Failure
 from ._interrupts import raise_interrupt
 from ._runtime import AddressInfo, Runtime, current_process
-
-T = TypeVar("T")
 
 _CHUNK_BYTES = 1 << 16
 
@@ -99,7 +97,7 @@ class Channel:
             self.patience.on_silence()
         raise Failure(self.url, "timed out", is_silence=True)
 
-    def _try(self, operation: Callable[..., T], *arguments: Any) -> T | None:
+    def _try[T](self, operation: Callable[..., T], *arguments: Any) -> T | None:
         """Returns None if the operation would have to wait."""
         try:
             return operation(*arguments)

@@ -1,12 +1,9 @@
 """The client for asyncio. The blocking one wraps the same coroutines."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import AsyncGenerator, Awaitable, Callable, Iterable
 from dataclasses import replace
-from typing import TypeVar
 from urllib.parse import quote
 
 from ._batch import send_atomic, send_batch
@@ -35,8 +32,6 @@ from ._state import ClientState
 from ._tracing import trace_headers
 from ._transaction import AsyncTransaction, transact
 from ._watch import AsyncWatch
-
-T = TypeVar("T")
 
 _IDEMPOTENCY_KEY = re.compile("[!-~]{1,64}")
 
@@ -125,7 +120,7 @@ class AsyncKeyspace:
         reverse: bool = False,
         keys_only: bool = False,
         limit: int | None = None,
-    ) -> AsyncGenerator[Entry, None]:
+    ) -> AsyncGenerator[Entry]:
         """Yields the entries with `start <= key < end` in order, and fetches pages as it needs them.
 
         Each page has the client's timeout, but waits for a rate limit as long as it takes.
@@ -154,7 +149,7 @@ class AsyncKeyspace:
         except Failure as failure:
             raise failure.error() from None
 
-    async def transact(self, function: Callable[[AsyncTransaction], Awaitable[T]]) -> T:
+    async def transact[T](self, function: Callable[[AsyncTransaction], Awaitable[T]]) -> T:
         """Runs a function as if nobody else used its keys meanwhile. Its writes take effect together when it returns.
 
         If a key that it has read has changed, it runs again, so it should have no other effects. When that lasts until

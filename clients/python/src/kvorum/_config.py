@@ -1,7 +1,5 @@
 """Where a cluster is, and how to sign in."""
 
-from __future__ import annotations
-
 import logging
 import os
 from collections.abc import Callable, Mapping, Sequence

@@ -7,19 +7,16 @@ import time
 import zlib
 from collections.abc import Callable
 from pathlib import Path
-from typing import Generic, TypeVar
 
 import certifi
 
 from ._config import log
 from ._interrupts import raise_interrupt
 
-T = TypeVar("T")
-
 _TOKEN = re.compile(r"(kvt_\w{78})([0-9a-f]{8})", re.ASCII)  # it ends with the CRC-32 of what precedes it
 
 
-class Credential(Generic[T]):
+class Credential[T]:
     """Follows its file. While the file is unusable, the last content stays in use."""
 
     def __init__(self, file: str | os.PathLike[str], text: str, parse: Callable[[str], T]) -> None:
@@ -71,6 +68,5 @@ def parse_cas(text: str) -> ssl.SSLContext:
         context = ssl.create_default_context(cadata=text.encode("ascii", "ignore").decode())
     except ssl.SSLError as error:
         raise ValueError("the CA has no certificate in PEM") from error
-    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN  # before 3.13, Python refuses an intermediate CA alone
-    context.verify_flags &= ~ssl.VERIFY_X509_STRICT  # since 3.13, Python refuses a CA without a key usage
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT  # or Python refuses a CA without a key usage
     return context

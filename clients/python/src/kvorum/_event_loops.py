@@ -1,21 +1,17 @@
 """The runtimes of the async client: asyncio and trio."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import sys
 import weakref
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
-from typing import Any, TypeVar
+from typing import Any
 
 import anyio
 import anyio.lowlevel
 
 from ._runtime import AddressInfo, Runtime, Signal, Work
-
-T = TypeVar("T")
 
 
 def running_event_loop() -> Runtime:
@@ -58,7 +54,7 @@ class _Asyncio(_EventLoop):
     def start(self, work: Work[None]) -> None:
         self.tasks.add(weakref.ref(asyncio.create_task(work()), self.tasks.discard))
 
-    async def shield(self, work: Work[T]) -> T:
+    async def shield[T](self, work: Work[T]) -> T:
         task = asyncio.create_task(work())
         try:
             return await asyncio.shield(task)
@@ -143,7 +139,7 @@ class _Trio(_EventLoop):
     def start(self, work: Work[None]) -> None:
         self.spawn_system_task(work)
 
-    async def shield(self, work: Work[T]) -> T:
+    async def shield[T](self, work: Work[T]) -> T:
         with anyio.CancelScope(shield=True):
             return await work()
         raise AssertionError("nothing cancels this scope")

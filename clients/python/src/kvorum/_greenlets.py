@@ -12,9 +12,9 @@ from _thread import TIMEOUT_MAX
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
+from importlib import import_module
 from typing import Any
 
-from ._modules import load_module
 from ._runtime import AddressInfo, Runtime, Signal
 from ._threads import Threads, ThreadSignal, poll_socket
 
@@ -33,7 +33,7 @@ class _Greenlets(Threads):
         return _GreenletSignal()
 
     async def let_others_run(self) -> None:
-        (load_module("gevent") if _own_loop() else _Unpatched("time")).sleep(0)
+        (import_module("gevent") if _own_loop() else _Unpatched("time")).sleep(0)
 
     def new_socket(self, address: AddressInfo) -> socket.socket:
         """A socket of gevent would belong to the hub of one thread, but any thread may borrow a connection."""
@@ -43,7 +43,7 @@ class _Greenlets(Threads):
     async def wait_for_socket(self, sock: socket.socket, seconds: float, *, to_write: bool) -> bool:
         if not _own_loop():
             return poll_socket(_Unpatched("select"), sock, seconds, to_write=to_write)
-        sockets = load_module("gevent.socket")
+        sockets = import_module("gevent.socket")
         try:
             (sockets.wait_write if to_write else sockets.wait_read)(sock.fileno(), seconds, _NotReady())
         except _NotReady:
@@ -51,7 +51,7 @@ class _Greenlets(Threads):
         return True
 
     async def resolve(self, host: str, port: int, seconds: float) -> Sequence[AddressInfo]:
-        sockets = load_module("gevent.socket") if _own_loop() else _Unpatched("socket")
+        sockets = import_module("gevent.socket") if _own_loop() else _Unpatched("socket")
         return list(sockets.getaddrinfo(host, port, type=socket.SOCK_STREAM))
 
 
@@ -72,7 +72,7 @@ class _GreenletSignal(ThreadSignal):
     async def wait(self, seconds: float) -> bool:
         if not (loop := _own_loop()):
             return await super().wait(seconds)
-        woken = load_module("gevent.event").Event()
+        woken = import_module("gevent.event").Event()
         try:
             self._wake = partial(loop.run_callback_threadsafe, woken.set)
             if not self._is_set and seconds > 0:
@@ -94,4 +94,4 @@ class _Unpatched:
 
 def _own_loop() -> Any:
     """Returns the loop of this thread's hub, or None. The public `gevent.get_hub` would make a hub."""
-    return getattr(load_module("gevent._hub_local").get_hub_if_exists(), "loop", None)
+    return getattr(import_module("gevent._hub_local").get_hub_if_exists(), "loop", None)

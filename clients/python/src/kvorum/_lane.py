@@ -8,7 +8,6 @@ import time
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from functools import partial
-from typing import TypeVar
 
 from ._allowance import PAUSE, Allowance
 from ._endpoint import Endpoint
@@ -18,8 +17,6 @@ from ._joined import JoinedCall, JoinedPart
 from ._lines import send_lines
 from ._runtime import Signal
 from ._sender import Sender
-
-T = TypeVar("T")
 
 _PATIENCE = 0.01  # how long calls wait for the latest request; it doubles with each further batch under way
 _MAX_DOUBLINGS = 7
@@ -66,7 +63,7 @@ class Lane:
         """Whether a new call has nothing to wait for."""
         return self._latest.has_ended and not self._queue and not self._batches
 
-    async def run_alone(self, send: Callable[[], Awaitable[T]]) -> T:
+    async def run_alone[T](self, send: Callable[[], Awaitable[T]]) -> T:
         """Other calls gather meanwhile."""
         request = _Request(time.monotonic())
         try:

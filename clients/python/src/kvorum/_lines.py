@@ -49,7 +49,7 @@ class Line:
         return replace(self.failure, key=self.key, in_doubt=self.in_doubt)
 
 
-async def send_lines(sender: Sender, lines: list[Line], new_part: Callable[[], "Part"]) -> Failure | None:
+async def send_lines(sender: Sender, lines: list[Line], new_part: Callable[[], Part]) -> Failure | None:
     """Ends all lines. Returns the failure at which it has given up, unless that was the fault of single lines.
 
     `new_part` makes a request without lines. It is called again for each half of a batch that a node has rejected.

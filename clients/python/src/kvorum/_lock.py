@@ -1,7 +1,5 @@
 """A key with a TTL that is renewed until it is released."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Operations on one key, as requests and as lines of a batch."""
 
-from __future__ import annotations
-
 import base64
 import json
 import math

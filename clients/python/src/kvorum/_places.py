@@ -1,11 +1,8 @@
 """Limits how much work runs at a time."""
 
 from collections.abc import Awaitable, Callable
-from typing import TypeVar
 
 from ._runtime import Runtime, Signal
-
-T = TypeVar("T")
 
 
 class Places:
@@ -22,7 +19,9 @@ class Places:
     def is_half_free(self) -> bool:
         return len(self._queue) < self._count / 2
 
-    async def run(self, seconds: float, work: Callable[[], Awaitable[T]], otherwise: Callable[[], Awaitable[T]]) -> T:
+    async def run[T](
+        self, seconds: float, work: Callable[[], Awaitable[T]], otherwise: Callable[[], Awaitable[T]]
+    ) -> T:
         """Runs `work` in a place, or `otherwise` without one if none becomes free within so many seconds."""
         turn = self._runtime.signal()
         try:

@@ -7,11 +7,9 @@ import os
 import socket
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Coroutine, Sequence
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
-T = TypeVar("T")
-
-Work = Callable[[], Coroutine[Any, Any, T]]
+type Work[T] = Callable[[], Coroutine[Any, Any, T]]
 AddressInfo = tuple[Any, ...]
 """An item of the result of `socket.getaddrinfo`."""
 Process = tuple[int, int]
@@ -37,7 +35,7 @@ class Runtime(ABC):
         """Runs the work in the background. Raises `RuntimeError` if no thread can start."""
 
     @abstractmethod
-    async def shield(self, work: Work[T]) -> T:
+    async def shield[T](self, work: Work[T]) -> T:
         """Lets the work end before a cancellation or an interrupt goes on."""
 
     @abstractmethod

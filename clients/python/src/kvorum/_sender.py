@@ -5,7 +5,6 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
-from typing import TypeVar
 
 from ._answer import Answer
 from ._attempt import Attempt
@@ -18,8 +17,6 @@ from ._places import Places
 from ._pool import Pool
 from ._runtime import Runtime, Signal, current_process
 from ._writers import Writers
-
-T = TypeVar("T")
 
 CLOSED = "the client is closed"
 
@@ -48,7 +45,7 @@ class Sender:
         self._writers = writers
         self._sleepers: set[Signal] = set()
 
-    async def send(self, call: Call, read: Callable[[Answer], T]) -> T:
+    async def send[T](self, call: Call, read: Callable[[Answer], T]) -> T:
         """`read` takes each answer that isn't a node's error, and may raise a `Failure`."""
         if call.caller_headers is None:
             call.caller_headers = self.cluster.headers_of_caller()
@@ -71,7 +68,7 @@ class Sender:
         """How long a call may wait behind others. A later start would likely end in doubt."""
         return deadline - self.cluster.timeout / 4 - time.monotonic()
 
-    async def attempt(self, call: Call, endpoint: Endpoint, read: Callable[[Answer], T]) -> T:
+    async def attempt[T](self, call: Call, endpoint: Endpoint, read: Callable[[Answer], T]) -> T:
         headers = self.cluster.headers | call.caller_headers if call.caller_headers else self.cluster.headers
         call.sent_token = self.cluster.token.get(_TOKEN_RELOAD_INTERVAL)
         if call.sent_token:
@@ -101,13 +98,13 @@ class Sender:
         for alarm in self._sleepers.copy():
             self.runtime.call_soon(alarm.set)
 
-    async def _send_without_place(self, call: Call, read: Callable[[Answer], T]) -> T:
+    async def _send_without_place[T](self, call: Call, read: Callable[[Answer], T]) -> T:
         if not call.outwaits_rate_limits or self.rate_limited_until < call.deadline - self.cluster.timeout:
             raise refusal(f"the call has waited too long behind {self.cluster.max_calls} others")
         call.deadline = max(self.rate_limited_until, time.monotonic()) + self.cluster.timeout
         return await self.send(call, read)  # the calls before it were waiting for a rate limit
 
-    async def _send_for_locked_key(self, call: Call, read: Callable[[Answer], T], failure: Failure) -> T:
+    async def _send_for_locked_key[T](self, call: Call, read: Callable[[Answer], T], failure: Failure) -> T:
         """Such calls share a quarter of the places, so that one locked key can't stop the calls for other keys."""
 
         async def give_up() -> T:
@@ -121,7 +118,7 @@ class Sender:
         call.query.pop("writer", None)
         return await self._lock_waits.run(self.time_to_start(call.deadline), send_in_place, otherwise=give_up)
 
-    async def _send_with_writer(self, call: Call, read: Callable[[Answer], T]) -> T:
+    async def _send_with_writer[T](self, call: Call, read: Callable[[Answer], T]) -> T:
         if call.is_repeatable() or self._writers.are_refused_in(call.keyspace):
             return await self._repeat(call, read)
         writer = self._writers.take()
@@ -134,7 +131,7 @@ class Sender:
             self._writers.note_refusal(call.keyspace)
         return result
 
-    async def _repeat(self, call: Call, read: Callable[[Answer], T]) -> T:
+    async def _repeat[T](self, call: Call, read: Callable[[Answer], T]) -> T:
         backoff = Backoff()
         endpoint = self.cluster.choose(call.not_before, call.deadline, call.leader)
         failure: Failure | None = None

@@ -10,15 +10,13 @@ import socket
 import time
 from collections.abc import Callable, Coroutine, Sequence
 from dataclasses import dataclass
-from typing import Any, Generic, TypeVar, cast
+from typing import Any, cast
 
 from ._interrupts import raise_interrupt
 from ._runtime import AddressInfo, Runtime, Signal, Work
 
-T = TypeVar("T")
 
-
-def finish(coroutine: Coroutine[Any, Any, T]) -> T:
+def finish[T](coroutine: Coroutine[Any, Any, T]) -> T:
     """Runs a coroutine that never suspends."""
     try:
         coroutine.send(None)
@@ -36,7 +34,7 @@ class Threads(Runtime):
     def start(self, work: Work[None]) -> None:
         _thread.start_new_thread(lambda: finish(work()), ())
 
-    async def shield(self, work: Work[T]) -> T:
+    async def shield[T](self, work: Work[T]) -> T:
         """Moves the work to another thread, as signal handlers run only in the main one."""
         job = _Job(work, self.signal())
         try:
@@ -102,7 +100,7 @@ class ThreadSignal:
         return self._is_set
 
 
-class _Job(Generic[T]):
+class _Job[T]:
     """Work for another thread. An interrupted caller can't know whether that thread has started, so both claim it."""
 
     def __init__(self, work: Work[T], ended: Signal) -> None:

@@ -2,11 +2,11 @@
 
 import sys
 from collections.abc import Iterable
+from importlib import import_module
 
 from ._config import log
 from ._headers import checked_headers
 from ._interrupts import raise_interrupt
-from ._modules import load_module
 
 _SAMPLED_FLAGS = tuple("13579bdf")  # a traceparent ends with its flags in hexadecimal, and the lowest bit means sampled
 
@@ -21,7 +21,7 @@ def trace_headers() -> dict[str, str]:
         return {}
     headers: dict[str, str] = {}
     try:
-        load_module("opentelemetry.propagate").inject(headers)
+        import_module("opentelemetry.propagate").inject(headers)
         return checked_headers(headers)
     except Exception as error:  # tracing must not break calls
         raise_interrupt(error)

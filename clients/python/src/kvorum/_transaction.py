@@ -1,11 +1,8 @@
 """Runs a function until the keys that it has read are unchanged at its commit."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, replace
-from typing import Generic, TypeVar
 
 from ._backoff import Backoff
 from ._batch import BatchError, send_atomic
@@ -17,13 +14,11 @@ from ._lock import AsyncLock
 from ._operations import ANY, NO_ETAG, Check, Data, Delete, Entry, Operation, Put, to_bytes, to_text
 from ._state import ClientState
 
-T = TypeVar("T")
-
 Read = Callable[[str], Awaitable[Entry | None]]
 
 
 @dataclass(frozen=True)
-class _Committed(Generic[T]):
+class _Committed[T]:
     result: T
 
 
@@ -72,7 +67,7 @@ class AsyncTransaction:
             raise RuntimeError("the function of this transaction has returned")
         self._writes[to_text(operation.key)] = operation
 
-    async def _run(self, function: Callable[[AsyncTransaction], Awaitable[T]]) -> _Committed[T] | Failure:
+    async def _run[T](self, function: Callable[[AsyncTransaction], Awaitable[T]]) -> _Committed[T] | Failure:
         """Returns the result, or the conflict because of which the function must run again."""
         try:
             result = await function(self)
@@ -111,7 +106,7 @@ def _may_have_written(error: BaseException | None) -> bool:
     )
 
 
-async def transact(
+async def transact[T](
     state: ClientState, keyspace: str, get: Read, function: Callable[[AsyncTransaction], Awaitable[T]]
 ) -> T:
     """Pauses alone would starve the loser of a conflict, as the winner begins its next transaction at once.

@@ -1,7 +1,5 @@
 """Follows one stream of events after the other."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections import deque

@@ -76,7 +76,7 @@ class History:
 async def outcome_of(invoke, method, key, *arguments, **options):
     try:
         return DONE, await invoke(method, key, *arguments, **options)
-    except asyncio.TimeoutError:
+    except TimeoutError:
         return UNKNOWN, None
     except kvorum.KvorumError as error:
         assert error.key == key and not 400 <= error.status < 500, f"the error is not that of {key}: {error}"

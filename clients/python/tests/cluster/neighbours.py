@@ -38,7 +38,7 @@ async def outcome_of(op, result):
         return "unknown"
     except kvorum.NotDoneError as error:
         return "not done: " + error.type
-    except asyncio.TimeoutError:
+    except TimeoutError:
         return "given up"
     if result is None or result is False:
         return "missing"
@@ -82,7 +82,7 @@ class Threads:
 
         def interrupt(frame, event, _):
             if event == "c_return" and frame.f_globals["__name__"] != __name__ and time.monotonic() >= deadline:
-                raise asyncio.TimeoutError
+                raise TimeoutError
 
         if seconds is None:
             return method()

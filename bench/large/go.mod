@@ -1,3 +1,3 @@
 module kvorum.dev/bench/large
 
-go 1.24
+go 1.27

@@ -49,13 +49,11 @@ func fill(keyspace store) {
 	take := func() int { return int(next.Add(int64(batch))) - batch }
 	var writers sync.WaitGroup
 	for range connections {
-		writers.Add(1)
-		go func() {
-			defer writers.Done()
+		writers.Go(func() {
 			for first := take(); first < keyspace.keys; first = take() {
 				repeat(func() string { return write(first, min(first+batch, keyspace.keys)) })
 			}
-		}()
+		})
 	}
 	writers.Wait()
 }

@@ -1,3 +1,3 @@
 module kvorum.dev/kvorum
 
-go 1.25
+go 1.27

@@ -1,6 +1,6 @@
 module example.com/workers
 
-go 1.25
+go 1.27
 
 require kvorum.dev/kvorum v0.0.0
 

@@ -34,26 +34,27 @@
     <maven.compiler.debuglevel>lines,source</maven.compiler.debuglevel>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <helidon.version>4.5.0</helidon.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <lmdbjava.version>0.9.3</lmdbjava.version>
+    <helidon.version>4.5.5</helidon.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <lmdbjava.version>0.10.0</lmdbjava.version>
     <leveldb.version>1.2</leveldb.version>
     <prometheus.version>0.16.0</prometheus.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
-    <jackson.version>2.21.9</jackson.version>
-    <aws.version>2.59.7</aws.version>
-    <lit-html.version>3.3.1</lit-html.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <jackson.version>2.23.1</jackson.version>
+    <aws.version>2.61.10</aws.version>
+    <lit-html.version>3.3.2</lit-html.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <ycsb.version>0.17.0</ycsb.version>
     <!-- The operator framework brings this Fabric8; no other fits it. -->
     <operator-framework.version>5.2.3</operator-framework.version>
     <fabric8.version>7.5.2</fabric8.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <junit.version>5.14.4</junit.version>
-    <testcontainers.version>1.21.4</testcontainers.version>
-    <google-java-format.version>1.32.0</google-java-format.version>
-    <error-prone.version>2.53.0</error-prone.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <junit.version>5.14.5</junit.version>
+    <testcontainers.version>2.0.5</testcontainers.version>
+    <!-- Spotless fails with 1.37, and version 2 has another style. -->
+    <google-java-format.version>1.36.1</google-java-format.version>
+    <error-prone.version>2.54.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <jspecify.version>1.0.1</jspecify.version>
     <!-- The JDK that Maven looks for if it runs on an older one. The linters run in it. -->
@@ -73,7 +74,7 @@
          main methods print an exception themselves, to choose their exit code;
          format strings would need a library of annotations;
          the others ask for another style, or for speed where there is no need. -->
-    <error-prone.off>-Xep:ArrayRecordComponent:OFF -Xep:MutablePublicArray:OFF -Xep:ReferenceEquality:OFF -Xep:EnumOrdinal:OFF -Xep:ImmutableEnumChecker:OFF -Xep:NonAtomicVolatileUpdate:OFF -Xep:ThreadPriorityCheck:OFF -Xep:LongDoubleConversion:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:IdentityHashMapUsage:OFF -Xep:DefaultCharset:OFF -Xep:StringSplitter:OFF -Xep:AnnotateFormatMethod:OFF -Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:BoxingComparator:OFF -Xep:InlineFormatString:OFF -Xep:CatchAndPrintStackTrace:OFF</error-prone.off>
+    <error-prone.off>-Xep:ArrayRecordComponent:OFF -Xep:MutablePublicArray:OFF -Xep:ReferenceEquality:OFF -Xep:EnumOrdinal:OFF -Xep:ImmutableEnumChecker:OFF -Xep:NonAtomicVolatileUpdate:OFF -Xep:ThreadPriorityCheck:OFF -Xep:LongDoubleConversion:OFF -Xep:JdkObsolete:OFF -Xep:NonApiType:OFF -Xep:IdentityHashMapUsage:OFF -Xep:DefaultCharset:OFF -Xep:StringSplitter:OFF -Xep:AnnotateFormatMethod:OFF -Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:BoxingComparator:OFF -Xep:InlineFormatString:OFF -Xep:CatchAndPrintStackTrace:OFF -Xep:MixedMutabilityReturnType:OFF</error-prone.off>
     <!-- Picocli sets fields and reads them by reflection. -->
     <error-prone.options>-XepOpt:Unused:exemptNames=help,asked,versionAsked</error-prone.options>
     <!-- Tests also connect to literal addresses, keep lambdas in constants, call each other, take the next two of something, and print the local time. -->
@@ -104,6 +105,12 @@
         <version>${helidon.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <!-- Maven can't fetch this artifact in the version of the others. -->
+        <groupId>io.helidon.logging</groupId>
+        <artifactId>helidon-logging-jul</artifactId>
+        <version>4.5.8</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
@@ -187,7 +194,7 @@
       </dependency>
       <dependency>
         <groupId>org.testcontainers</groupId>
-        <artifactId>k3s</artifactId>
+        <artifactId>testcontainers-k3s</artifactId>
         <version>${testcontainers.version}</version>
       </dependency>
       <dependency>
@@ -223,11 +230,11 @@
       <plugins>
         <plugin>
           <artifactId>maven-clean-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
@@ -272,7 +279,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- One collector thread for each JVM, and less inlining: short test runs spend less time in the compilers. -->
             <argLine>-Xmx2g -XX:+UseSerialGC -XX:InlineSmallCode=1000 -XX:FreqInlineSize=120 ${test.jit} -Djava.library.path=${test.libraries} --enable-native-access=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false ${test.argLine}</argLine>
@@ -285,7 +292,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <executions>
             <execution>
               <!-- Fixtures for the tests of higher modules. Those ask for them in a profile, as -Dmaven.test.skip builds none. -->
@@ -302,7 +309,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
           <executions>
             <execution>
               <!-- RocksDB's native libraries, for a module that gives this a phase. -->
@@ -326,7 +333,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <!-- The SBOM of a release. Only .ci/release calls it. -->
@@ -344,6 +351,25 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <!-- It isn't marked as thread-safe, but it looks for JDKs in this module, before any other begins. .mvn/jvm.config silences the warning. -->
         <groupId>org.apache.maven.plugins</groupId>
@@ -375,7 +401,7 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
+            <version>3.12.0</version>
             <configuration>
               <java>
                 <googleJavaFormat>

@@ -58,7 +58,7 @@
            are nearer than the node's own, so they would take their place in lib. -->
       <groupId>org.seleniumhq.selenium</groupId>
       <artifactId>selenium-chrome-driver</artifactId>
-      <version>4.53.0</version>
+      <version>4.55.0</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -79,7 +79,7 @@
       <!-- Only for its copy of axe.min.js, which checks pages against WCAG. -->
       <groupId>com.deque.html.axe-core</groupId>
       <artifactId>selenium</artifactId>
-      <version>4.10.1</version>
+      <version>4.14.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -298,7 +298,7 @@
       <plugin>
         <!-- Tests of what was packaged are called …IT. -->
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <groups>${test.groups}</groups>
           <trimStackTrace>false</trimStackTrace>

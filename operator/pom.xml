@@ -79,7 +79,7 @@
     <dependency>
       <!-- A real API server, where there is a container engine. -->
       <groupId>org.testcontainers</groupId>
-      <artifactId>k3s</artifactId>
+      <artifactId>testcontainers-k3s</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -78,7 +78,7 @@
       <!-- These two run in "mvn verify" and "mvn install", so that "mvn package" stays quick. -->
       <plugin>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
         <executions>
           <execution>
             <phase>${documentation.phase}</phase>
@@ -90,7 +90,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
-        <version>3.11.2</version>
+        <version>3.12.0</version>
         <configuration>
           <!-- The packages below the top one are internal. -->
           <excludePackageNames>dev.kvorum.client.*</excludePackageNames>

@@ -24,7 +24,7 @@ build_if_stale() {
 build() {
   local log=$program/.kv-build.log started=$SECONDS
   command -v mvn >/dev/null || fail 'Maven is needed to build on first use, and there is no mvn on the PATH' \
-    'Install it (Debian, Ubuntu: apt install maven; macOS: brew install maven) and try again.'
+    'Install Maven 3.10 or later (https://maven.apache.org/install.html) and try again.'
   # Two at once would write the same jar; the second finds the first one's work done.
   if command -v flock >/dev/null; then
     exec 9>"$program/.kv-lock"

@@ -38,7 +38,7 @@
       <!-- Its node tree has the typed text, the aliases and the lines of kvorum.yaml. -->
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
-      <version>2.4</version>
+      <version>2.7</version>
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId>

@@ -29,7 +29,7 @@ final class LmdbErrors {
   /** LMDB reports a write of which only a part has fitted on the disk as EIO. */
   static EngineException ofCommit(String deed, LmdbException e, long freeBytes) {
     return e instanceof LmdbNativeException system
-            && system.getResultCode() == EIO
+            && system.resultCode() == EIO
             && freeBytes < FULL_DISK_FREE_BYTES
         ? FileErrors.diskFull(deed, e)
         : of(deed, e);
@@ -37,8 +37,7 @@ final class LmdbErrors {
 
   private static Reason reason(LmdbException e) {
     return switch (e) {
-      case LmdbNativeException.ConstantDerivedException system
-          when system.getResultCode() == ENOSPC ->
+      case LmdbNativeException.ConstantDerivedException system when system.resultCode() == ENOSPC ->
           Reason.DISK_FULL;
       case LmdbNativeException.PageCorruptedException _,
           LmdbNativeException.PageNotFoundException _,

@@ -33,7 +33,7 @@ final class LmdbLibrary {
 
   static Env.Builder<ByteBuffer> env(Path database) {
     load(database);
-    return Env.create(ByteBufferProxy.PROXY_OPTIMAL);
+    return Env.builder(ByteBufferProxy.PROXY_OPTIMAL);
   }
 
   private static synchronized void load(Path database) {

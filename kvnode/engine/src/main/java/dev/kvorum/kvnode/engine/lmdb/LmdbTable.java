@@ -32,7 +32,7 @@ final class LmdbTable implements Table {
   LmdbTable(Path path, Env<ByteBuffer> environment, LongSupplier dirtyBytesMax) {
     this.path = path;
     this.environment = environment;
-    database = environment.openDbi((byte[]) null);
+    database = environment.dbiBuilder().unnamed().defaultComparator().open();
     readerPool = new ReaderPool(environment, database);
     this.dirtyBytesMax = dirtyBytesMax;
     pageBytes = environment.stat().pageSize;

@@ -96,11 +96,12 @@ public final class LmdbTables implements TableLibrary {
     long neededBytes = 2 * directory.resolve("data.mdb").toFile().length();
     try {
       return LmdbLibrary.env(directory)
-          .setMapSize(Math.max(wantedBytes, neededBytes))
-          .setMaxReaders(READERS_MAX)
-          .open(directory.toFile(), flags);
+          .mapSize(Math.max(wantedBytes, neededBytes))
+          .maxReaders(READERS_MAX)
+          .flags(flags)
+          .open(directory);
     } catch (LmdbNativeException e) {
-      if (e.getResultCode() != ENOMEM || wantedBytes <= Math.max(neededBytes, MAP_BYTES_MIN)) {
+      if (e.resultCode() != ENOMEM || wantedBytes <= Math.max(neededBytes, MAP_BYTES_MIN)) {
         throw e;
       }
       return environment(directory, Math.max(MAP_BYTES_MIN, wantedBytes / MAP_DIVISOR), flags);

@@ -38,9 +38,6 @@ updates:
       # The metrics stay on simpleclient. Version 1 of the Prometheus client has other artifacts and another API.
       - dependency-name: "io.prometheus:*"
         update-types: ["version-update:semver-major"]
-      # Testcontainers 2 has other names for its artifacts.
-      - dependency-name: "org.testcontainers:*"
-        update-types: ["version-update:semver-major"]
       # The console ships lit-html from Maven, and its type check uses the copy from npm. Update both by hand, to the same version.
       - dependency-name: "org.webjars.npm:lit-html"
       # These are the modules of this repository.
@@ -94,6 +91,7 @@ updates:
   - package-ecosystem: github-actions
     directories:
       - / # stands only for .github/workflows
+      - /.github/actions/languages
       - /.github/actions/tools
     schedule:
       interval: monthly

@@ -35,10 +35,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      - uses: actions/setup-go@v6
-        with:
-          go-version: '1.26'
-          cache: false
+      - uses: ./.github/actions/languages
       - run: .ci/release target/release
       - uses: ./.github/actions/k3s
         with:

@@ -1,5 +1,5 @@
 name: Install the tools of the tests
-description: The image of the runner has Maven, Node.js, Python, Chromium, helm and Docker. This action adds the rest.
+description: The image of the runner has Chromium, helm and Docker. This action adds the rest.
 
 runs:
   using: composite
@@ -11,10 +11,7 @@ runs:
           17
           25
         cache: maven
-    - uses: actions/setup-go@v6
-      with:
-        go-version: '1.26'
-        cache: false
+    - uses: ./.github/actions/languages
     - name: Install micromamba, with which .ci/s3 gets a MinIO server and .ci/shell-lint ShellCheck
       uses: mamba-org/setup-micromamba@v3
       with:

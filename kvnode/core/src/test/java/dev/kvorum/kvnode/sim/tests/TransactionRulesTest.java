@@ -134,6 +134,20 @@ class TransactionRulesTest {
     cluster.pass(100);
     cluster.rejoin(wrong);
 
+    Set<AttemptId> seen = attemptsUntil(answer);
+    if (years < 0) { // the node can't tell its date from a pause of its machine (rule A31)
+      assertInstanceOf(Outcome.Busy.class, answer.getFirst());
+      cluster.pass(3_000);
+      answer = cluster.begin(wrong, (store, until) -> store.write(DEFAULT, putAll("third"), until));
+      seen.addAll(attemptsUntil(answer));
+    }
+
+    assertInstanceOf(Outcome.Committed.class, answer.getFirst());
+    long highest = seen.stream().mapToLong(AttemptId::number).max().orElseThrow();
+    assertTrue(highest / 1_000 < cluster.node(0).clock().wallMillis() + 1_000, seen::toString);
+  }
+
+  private Set<AttemptId> attemptsUntil(List<Outcome.OfWrite> answer) {
     Set<AttemptId> seen = new HashSet<>();
     cluster.until(
         "it ends",
@@ -141,10 +155,7 @@ class TransactionRulesTest {
           seen.addAll(attempts());
           return !answer.isEmpty();
         });
-
-    assertInstanceOf(Outcome.Committed.class, answer.getFirst());
-    long highest = seen.stream().mapToLong(AttemptId::number).max().orElseThrow();
-    assertTrue(highest / 1_000 < cluster.node(0).clock().wallMillis() + 1_000, seen::toString);
+    return seen;
   }
 
   @Test

@@ -120,6 +120,11 @@ final class RenewingReader extends DataReader {
   }
 
   @Override
+  public String readString(int length, Charset charset) {
+    return current().readString(length, charset);
+  }
+
+  @Override
   public String readAsciiString(int length) {
     return current().readAsciiString(length);
   }

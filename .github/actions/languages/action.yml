@@ -10,7 +10,7 @@ runs:
         cache: false
     - uses: actions/setup-python@v6
       with:
-        python-version: '3.15'
+        python-version-file: .python-version
     - uses: actions/setup-node@v5
       with:
         node-version: 26

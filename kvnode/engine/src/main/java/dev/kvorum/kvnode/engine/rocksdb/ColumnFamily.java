@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -234,17 +233,11 @@ final class ColumnFamily {
       compaction.adaptTo(needed - roomBytes);
       compaction.unlessRunning(() -> growth.adaptTo(Math.min(size, pairBytes()), fill.isFilling()));
       if (wasFilling && !fill.isFilling() && needed <= roomBytes) {
-        compaction.unlessRunning(this::beginFlush);
+        // The large memtable of a filling would slow the first reads, and displace those of others.
+        compaction.unlessRunning(() -> sharedDatabase.beginFlushIfThereIsRoom(handle));
       }
     } catch (RocksDBException e) {
       throw failure("changing", e);
-    }
-  }
-
-  /** The large memtable of a filling would slow the first reads, and displace those of others. */
-  private void beginFlush() throws RocksDBException {
-    try (var options = new FlushOptions()) {
-      sharedDatabase.db().flush(options.setWaitForFlush(false).setAllowWriteStall(true), handle);
     }
   }
 

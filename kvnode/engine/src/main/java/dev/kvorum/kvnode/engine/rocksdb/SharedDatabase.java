@@ -22,6 +22,7 @@ import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -171,6 +172,24 @@ final class SharedDatabase {
 
   FlushOptions flushes() {
     return flushes;
+  }
+
+  /**
+   * Begins a flush that only saves time, and doesn't wait for it. While earlier flushes lag, as on
+   * a stalled disk, it does nothing: one more full memtable could stop the writes of all families.
+   */
+  void beginFlushIfThereIsRoom(ColumnFamilyHandle handle) throws RocksDBException {
+    if (!hasRoom()) {
+      return;
+    }
+    try (var options = new FlushOptions()) {
+      db.flush(options.setWaitForFlush(false).setAllowWriteStall(true), handle);
+    } catch (RocksDBException e) {
+      // RocksDB answers so if another thread has stopped the writes since the check above.
+      if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.TryAgain) {
+        throw e;
+      }
+    }
   }
 
   /** Adds a reference. The caller must already know that the database is open. */

@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.disk.GarbageEstimate;
+import dev.kvorum.kvnode.engine.disk.ReplicaName;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -16,6 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.RocksDBException;
 
 class FillDetectorTest {
 
@@ -71,13 +76,7 @@ class FillDetectorTest {
       int files = 3 * RocksDbTuning.RUNS;
       for (int index = 1; index <= files + 1; index++) {
         engine.flush();
-        var batch = new Batch(index);
-        for (int i = 0; i < CHANGES; i++) {
-          batch.put(
-              ByteBuffer.allocate(8).putInt(index).putInt(i).array(),
-              new byte[index == 1 ? 3_000 : 200]);
-        }
-        engine.apply(batch);
+        engine.apply(batch(index, index == 1 ? 3_000 : 200));
         store.maintain(0);
       }
       assertEquals(files, tables(directory));
@@ -88,6 +87,54 @@ class FillDetectorTest {
         Thread.sleep(20);
       }
     }
+  }
+
+  /**
+   * A stalled disk ends all fillings. Four unflushed memtables delay writes, and five stop them.
+   */
+  @ParameterizedTest
+  @CsvSource({"0, 1", "1, 2", "2, 3", "3, 4", "4, 4", "5, 5"})
+  @Timeout(60)
+  void theEndOfAFillingBeginsAFlushOnlyIfThatCanNotStopWrites(
+      int unflushedBefore, int unflushedAfter, @TempDir Path directory) throws Exception {
+    SharedDatabase database =
+        SharedDatabase.open(directory, RocksDbOptions.DEFAULT, new HashSet<>(), new ArrayList<>());
+    ColumnFamily family = ColumnFamily.create(new ReplicaName(1, 0), database);
+    try (var withoutWaiting = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
+      family.apply(batch(1, 3_000));
+      family.adaptCompactions(Long.MAX_VALUE, 0);
+      family.flush();
+      database.db().pauseBackgroundWork();
+      family.apply(batch(2, 0));
+      for (int unflushed = 1; unflushed <= unflushedBefore; unflushed++) {
+        database.db().flush(withoutWaiting, family.handle());
+        if (count(family, "is-write-stopped") == 0) {
+          family.apply(new Batch(2 + unflushed));
+        }
+      }
+
+      for (int round = 0; round <= FillDetector.END_ROUNDS; round++) {
+        family.adaptCompactions(Long.MAX_VALUE, 0);
+      }
+
+      assertEquals(unflushedAfter, count(family, "num-immutable-mem-table"));
+    } finally {
+      database.db().continueBackgroundWork();
+      family.release();
+      database.release();
+    }
+  }
+
+  private static long count(ColumnFamily family, String property) throws RocksDBException {
+    return family.database().db().getLongProperty(family.handle(), "rocksdb." + property);
+  }
+
+  private static Batch batch(int index, int valueBytes) {
+    var batch = new Batch(index);
+    for (int i = 0; i < CHANGES; i++) {
+      batch.put(ByteBuffer.allocate(8).putInt(index).putInt(i).array(), new byte[valueBytes]);
+    }
+    return batch;
   }
 
   private static long tables(Path directory) {

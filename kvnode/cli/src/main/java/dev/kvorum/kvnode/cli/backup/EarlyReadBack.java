@@ -5,8 +5,10 @@ import dev.kvorum.kvnode.backup.RowChecksum;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Reads the parts of a backup back while later ones are still written. It takes one at a time, as
@@ -23,6 +25,9 @@ final class EarlyReadBack implements AutoCloseable {
   private final boolean hasRoom;
   private final Workers worker = new Workers("read-back", 1);
   private final Map<Manifest.Part, RowChecksum> sums = new ConcurrentHashMap<>();
+
+  /** Printed only if the backup was written: a backup that fails deletes its parts. */
+  private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
   EarlyReadBack(BackupFolder folder, Cut cut, PrintStream err) {
     this.err = err;
@@ -46,7 +51,7 @@ final class EarlyReadBack implements AutoCloseable {
     try {
       sums.put(part, BackupReader.unpack(folder, part, folder.read(part), _ -> {}));
     } catch (IOException | DamagedBackupException e) {
-      err.println("will read " + part.name() + " again, as reading it failed: " + e.getMessage());
+      failures.add("will read " + part.name() + " again, as reading it failed: " + e.getMessage());
     }
   }
 
@@ -55,6 +60,7 @@ final class EarlyReadBack implements AutoCloseable {
    * the folder for an abandoned one meanwhile.
    */
   Map<Manifest.Part, RowChecksum> sums() {
+    failures.forEach(err::println);
     try {
       Set<String> stored = sums.isEmpty() ? Set.of() : Set.copyOf(folder.ownFiles());
       sums.keySet().removeIf(part -> !stored.contains(folder.name().path(part.name())));

@@ -182,6 +182,26 @@ class BackupFilesTest {
   }
 
   @Test
+  void aBackupThatFailsDoesNotSayThatItWillReadPartsAgain() {
+    var reads = new Semaphore(0);
+    target.request = reads::release;
+    target.stores =
+        (path, _) -> {
+          if (path.endsWith("manifest.json")) {
+            assertTrue(assertDoesNotThrow(() -> reads.tryAcquire(2, 30, TimeUnit.SECONDS)));
+            throw BackupFailures.failed("the target is full", "Make room.");
+          }
+          return new byte[0];
+        };
+    var err = new ByteArrayOutputStream();
+    var cut = FixedCut.of(FixedCut.randomRows(9));
+
+    assertThrows(
+        CommandFailedException.class, () -> cut.backUp(repository(false), new PrintStream(err)));
+    assertFalse(err.toString().contains("will read"), err.toString());
+  }
+
+  @Test
   void rowsThatDoNotHaveTheSumOfTheNodesGiveNoVerifiedBackup() {
     var lost = RowChecksum.of(ODD_ROWS.subList(0, 1));
     assertNotVerified(

@@ -13,9 +13,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +43,7 @@ class UpgradeProcessTest {
   private static final int NODES = 3;
   private static final int RELEASED_LEVEL = FeatureLevel.NEWEST - 1;
   private static final int KEYS_PER_STEP = 10;
+  private static final int VALUES_OF_A_KIND = 40;
   private static final List<String> KEYSPACES =
       List.of("default", "lmdb", "leveldb", "memory", KeyspaceWriter.LEADERLESS);
 
@@ -94,6 +97,46 @@ class UpgradeProcessTest {
       keyspace.check();
     }
     assertNoErrorsLogged();
+  }
+
+  @Test
+  void theReleaseRestoresABackupAndAnIncrementOfThisBuild() throws Exception {
+    start();
+    killAllAndStart(PackagedNode::command);
+    Path backups = folder.resolve("backups");
+    kv("keyspaces", "set", "default", "--history=1h", "--history-keeps=renewals");
+    for (String source : List.of("cut", "increment")) {
+      putValuesWithAndWithoutRepeats(source);
+      String made = kv("backup", "create", "--incremental", "--to=" + backups, "--json");
+      assertTrue(made.contains("\"source\":\"" + source + "\""), made);
+    }
+    List<String> rows = kv("export", "--snapshot").lines().toList();
+    assertEquals(4 * VALUES_OF_A_KIND, rows.size());
+
+    killAllAndStart(UpgradeProcessTest::released);
+    kvOfRelease(
+        "backup", "restore", "latest", "--in=" + backups, "--keyspace=default", "--as=copy");
+
+    List<String> restored = kv("export", "--snapshot", "--keyspace=copy").lines().toList();
+    assertTrue(rows.equals(restored), "the copy differs, and has " + restored.size() + " rows");
+  }
+
+  /** A backup packs the two kinds in different ways. Each kind fills several members of a part. */
+  private void putValuesWithAndWithoutRepeats(String prefix) throws IOException {
+    var random = new SplittableRandom(prefix.hashCode());
+    var bytes = new byte[100_000];
+    try (var http = new RawHttp(cluster.clientPort(0), 90_000)) {
+      for (int i = 0; i < 2 * VALUES_OF_A_KIND; i++) {
+        random.nextBytes(bytes);
+        String value =
+            i < VALUES_OF_A_KIND
+                ? Base64.getEncoder().encodeToString(bytes)
+                : "text".repeat(30_000);
+        String path = "/kv/default/%s/%03d?timeout=60s".formatted(prefix, i);
+        RawHttp.Answer answer = http.send("PUT", path, Map.of(), value);
+        assertEquals(201, answer.status(), answer::body);
+      }
+    }
   }
 
   private void killAllAndStart(Function<List<String>, ProcessBuilder> next) throws Exception {
@@ -215,6 +258,14 @@ class UpgradeProcessTest {
 
   private boolean usesLevel(int level) {
     return kv("upgrade", "--json").startsWith("{\"level\":" + level + ",");
+  }
+
+  private void kvOfRelease(String... words) throws Exception {
+    ProcessBuilder command = released(List.of(words)).redirectErrorStream(true);
+    command.environment().put("KVORUM_ADMIN", "127.0.0.1:" + cluster.adminPort(0));
+    Process process = command.start();
+    String said = process.inputReader().readAllAsString();
+    assertEquals(0, process.waitFor(), said);
   }
 
   /** Runs this build's command line as an administrator, on the first node. */

@@ -165,9 +165,9 @@ public final class ClusterClock implements Clock {
   }
 
   /**
-   * A lead counts as an absence only once, though the answers of several nodes and a step of this
-   * machine's date may all show it. A node may also have been paused before it knew any date but
-   * that of its machine.
+   * If the cluster's date is ahead of the expected one, this node counts the difference as an
+   * absence. It does so once, although the answers of several nodes and a step of this machine's
+   * date may all show that difference. Until the node has an agreed date, it expects its machine's.
    *
    * @param teller the node that has told the date; this node for the date of a majority
    */

@@ -22,8 +22,11 @@ public final class NewKeysEngine extends DelegatingEngine {
   /** The searches that it has to save in that time. Everyday writes of new keys are fewer. */
   static final int SAVED_SEARCHES_MIN = 5_000;
 
-  /** A filter of up to this size has only a few keys, and the filling may yet begin. */
-  private static final long UNBEGUN_FILTER_BYTES_MAX = 4 << 10;
+  /**
+   * A filter up to this size is always kept: the engine is nearly empty, and an import may still
+   * come.
+   */
+  private static final long ALWAYS_KEPT_BYTES_MAX = 4 << 10;
 
   private final MemoryShare memory;
   private final Predicate<byte[]> isReadByKey;
@@ -41,7 +44,7 @@ public final class NewKeysEngine extends DelegatingEngine {
 
   /**
    * @param memory its limit is what all filters together may still take
-   * @param isReadByKey whether a key is ever looked up; others only take the room
+   * @param isReadByKey whether a key is ever looked up; other keys are left out of the filter
    */
   public NewKeysEngine(Engine engine, MemoryShare memory, Predicate<byte[]> isReadByKey) {
     super(engine);
@@ -81,8 +84,8 @@ public final class NewKeysEngine extends DelegatingEngine {
   public void trim() {
     if (writer.tryLock()) {
       try {
-        if (bytes > UNBEGUN_FILTER_BYTES_MAX && (hasFailedItsTrial() || memory.limitBytes() < 0)) {
-          giveUp();
+        if (bytes > ALWAYS_KEPT_BYTES_MAX) {
+          endRound();
         }
       } finally {
         writer.unlock();
@@ -102,8 +105,13 @@ public final class NewKeysEngine extends DelegatingEngine {
     super.close();
   }
 
-  private boolean hasFailedItsTrial() {
-    return ++rounds % TRIAL_ROUNDS == 0 && savedSearches.sumThenReset() < SAVED_SEARCHES_MIN;
+  private void endRound() {
+    rounds++;
+    boolean hasFailedItsTrial =
+        rounds % TRIAL_ROUNDS == 0 && savedSearches.sumThenReset() < SAVED_SEARCHES_MIN;
+    if (hasFailedItsTrial || memory.limitBytes() < 0) {
+      giveUp();
+    }
   }
 
   private boolean isEmpty() {

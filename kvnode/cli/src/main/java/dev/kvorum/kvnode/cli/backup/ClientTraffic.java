@@ -24,7 +24,7 @@ final class ClientTraffic implements AutoCloseable {
   /** Without a further sample, the cluster counts as idle for so long. */
   private static final Duration SAMPLE_LIFE = INTERVAL.multipliedBy(3);
 
-  /** A cluster is idle although monitoring sends it so many requests. */
+  /** Up to this rate of requests a cluster counts as idle, so that probes don't slow a backup. */
   private static final double PROBES_PER_SECOND_MAX = 2;
 
   private final BackupClient admin;

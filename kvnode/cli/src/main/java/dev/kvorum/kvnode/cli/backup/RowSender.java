@@ -30,8 +30,8 @@ final class RowSender implements AutoCloseable {
   private static final int REQUESTS_MAX = 2;
 
   /**
-   * Without clients, full collections delay nobody. More requests then fill the pauses that a node
-   * makes after each one.
+   * Without clients, full collections delay nobody. A node rests after each request, and further
+   * requests keep it busy meanwhile.
    */
   private static final int REQUESTS_MAX_WHILE_IDLE = 6;
 

@@ -37,9 +37,9 @@ record HuffmanCode(int[] lengths, int[] codes) {
   }
 
   /**
-   * Each code begins one to three bits longer than its symbol's share deserves. Then the code that
-   * gains most for the room that it takes is shortened, until no room is left: readers refuse codes
-   * that leave some.
+   * Starts with lengths that are one to three bits too long. It then shortens the codes that save
+   * the most bits, until every sequence of bits begins with a code. Decoders reject an incomplete
+   * code.
    */
   private static int[] lengthsFor(int[] counts) {
     int totalBits = bitsOf(Math.max(Arrays.stream(counts).sum(), TOTAL_MIN));

@@ -90,15 +90,15 @@ final class HuffmanGzip extends OutputStream {
     return counts;
   }
 
-  /** The header lists the lengths of all codes, each as a plain number of four bits. */
+  /** Lists the lengths of all codes, each as a plain number of four bits (RFC 1951, 3.2.7). */
   private void putBlockHeader(boolean isLast, HuffmanCode code) {
     packed.put(isLast ? 1 : 0, 1);
-    packed.put(2, 2); // the block has a code of its own
-    packed.put(0, 5); // it has no symbols for the lengths of repeats
-    packed.put(1, 5); // it has two for their distances, which old programs expect
-    packed.put(15, 4); // all 19 ways to write a length follow, first the three unused short forms
-    for (int way = 0; way < 19; way++) {
-      packed.put(way < 3 ? 0 : 4, 3);
+    packed.put(2, 2); // BTYPE: the block has a code of its own
+    packed.put(0, 5); // HLIT: it has no symbols for the lengths of repeats
+    packed.put(1, 5); // HDIST: it has two distance codes, which old programs expect
+    packed.put(15, 4); // HCLEN: all 19 symbols for code lengths follow
+    for (int position = 0; position < 19; position++) {
+      packed.put(position < 3 ? 0 : 4, 3); // the repeat symbols 16 to 18 come first, and are unused
     }
     for (int length : code.lengths()) {
       putLength(length);

@@ -60,8 +60,8 @@ public final class ReturningPeers {
   }
 
   /**
-   * The silence of a known node still counts: its new process may have begun long ago, and been
-   * paused. That of a new member counts from now.
+   * A restart doesn't reset a node's silence, because the new process may have been paused before
+   * this node met it. For a node that was unknown so far, the silence begins now.
    */
   void restarted(long node) {
     long now = clock.nanos();

@@ -9,8 +9,8 @@ import org.rocksdb.RocksDBException;
  * Lets a large family of large values flush and compact less often. With small memtables and few
  * sorted runs, each byte of a gigabyte is rewritten six times. Those settings are right for small
  * values, whose searches in memtables and runs cost more than their bytes, except while a split, a
- * merge or a restore copies pairs into the family. A family that is only {@linkplain FillDetector
- * filled} gets larger memtables and the most runs, whatever its size.
+ * merge or a restore copies pairs into the family. A family that is {@linkplain FillDetector
+ * written in bulk and hardly read} gets larger memtables and the most runs, whatever its size.
  */
 final class FamilyGrowth {
 

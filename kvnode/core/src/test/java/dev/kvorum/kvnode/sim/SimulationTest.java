@@ -88,6 +88,14 @@ class SimulationTest {
     runs(Scenario.Kind.RECOVERED, List.of(9_500_215L), 10);
   }
 
+  /** A node loses its replica between two attempts of a write, and the leader is cut off. */
+  @Test
+  @Tag("gate")
+  @Tag("simulation")
+  void aWriteWhoseReplicaHasLeftDoesNotWaitForASilentLeader() {
+    runs(Scenario.Kind.ZONED, List.of(110L), KnownSeeds.SECONDS);
+  }
+
   /**
    * {@code -Dsim.seeds=} runs only the first ones. They run in a JVM with both compilers, which
    * pays off for so much work.

@@ -44,6 +44,7 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
   private final Supplier<Outcome.Refusal> withoutShard;
   private final Requester requester = Requester.current();
   private boolean mayBeApplied;
+  private boolean hadReplicaHere;
   private boolean failsOnLocks;
   private LockPatience chosenPatience = LockPatience.UNTIL_DEADLINE;
 
@@ -98,6 +99,7 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
     if (isDropped()) {
       return dropped();
     }
+    hadReplicaHere |= replicas.placedHere(shard).isPresent();
     long until = until(attempt, deadlineNanos);
     return after(
         shard,
@@ -162,7 +164,7 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
 
   private WriteResult write(ShardDescriptor shard, Shard leader, long untilNanos) {
     if (leader instanceof RemoteShard remote) {
-      if (isIdempotent()) {
+      if (isIdempotent() || hasReplicaLeft(shard)) {
         return replicas
             .untilReplaced(shard, remote)
             .write(command.get(), diskSpace, patience(), untilNanos);
@@ -175,6 +177,15 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
       }
     }
     return leader.write(command.get(), diskSpace, patience(), untilNanos);
+  }
+
+  /**
+   * A client's write gets no {@linkplain NodeWriters writer} while this node has a replica. If that
+   * replica then leaves the shard, only the leader can tell the outcome. The write must not wait
+   * until its deadline for a leader that has fallen silent.
+   */
+  private boolean hasReplicaLeft(ShardDescriptor shard) {
+    return ofClient.isPresent() && hadReplicaHere && replicas.placedHere(shard).isEmpty();
   }
 
   @Override

@@ -143,12 +143,11 @@ class BackupFilesTest {
 
   @Test
   void aPartThatIsDeletedAfterItWasReadBackGivesNoVerifiedBackup() {
-    var reads = new Semaphore(0);
-    target.request = reads::release;
+    Runnable awaitFirstPart = earlyReadingOfFirstPart();
     target.stores =
         (path, content) -> {
-          if (path.endsWith("manifest.json")) { // the first part is read when the second begins
-            assertTrue(assertDoesNotThrow(() -> reads.tryAcquire(2, 30, TimeUnit.SECONDS)));
+          if (path.endsWith("manifest.json")) {
+            awaitFirstPart.run();
             target.files.remove(path("default/000001.ndjson.gz"));
           }
           return content;
@@ -158,13 +157,12 @@ class BackupFilesTest {
 
   @Test
   void failuresOfTheEarlyReadingAreToldAndThePartsAreReadAgain() throws Exception {
-    var reads = new Semaphore(0);
+    Runnable awaitFirstPart = earlyReadingOfFirstPart();
     var firstPart = new AtomicReference<byte[]>();
-    target.request = reads::release;
     target.stores =
         (path, content) -> {
           if (path.endsWith("manifest.json")) {
-            assertTrue(assertDoesNotThrow(() -> reads.tryAcquire(2, 30, TimeUnit.SECONDS)));
+            awaitFirstPart.run();
             target.files.put(path("default/000001.ndjson.gz"), firstPart.get());
             target.listsFail = true;
           } else if (path.endsWith("000001.ndjson.gz")) {
@@ -183,12 +181,11 @@ class BackupFilesTest {
 
   @Test
   void aBackupThatFailsDoesNotSayThatItWillReadPartsAgain() {
-    var reads = new Semaphore(0);
-    target.request = reads::release;
+    Runnable awaitFirstPart = earlyReadingOfFirstPart();
     target.stores =
         (path, _) -> {
           if (path.endsWith("manifest.json")) {
-            assertTrue(assertDoesNotThrow(() -> reads.tryAcquire(2, 30, TimeUnit.SECONDS)));
+            awaitFirstPart.run();
             throw BackupFailures.failed("the target is full", "Make room.");
           }
           return new byte[0];
@@ -359,6 +356,13 @@ class BackupFilesTest {
     String said = typed.out() + typed.err();
     assertEquals(exitCode, code, said);
     assertTrue(said.contains(words), said);
+  }
+
+  /** Waits until the first part has been read back, which is so when the next request begins. */
+  private Runnable earlyReadingOfFirstPart() {
+    var reads = new Semaphore(0);
+    target.request = reads::release;
+    return () -> assertTrue(assertDoesNotThrow(() -> reads.tryAcquire(2, 30, TimeUnit.SECONDS)));
   }
 
   private void assertNotVerified(FixedCut cut, String words) {

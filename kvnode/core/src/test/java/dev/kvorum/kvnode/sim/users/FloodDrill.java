@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.sim.users;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
+import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.checkers.ProgressChecker;
@@ -30,6 +31,7 @@ record FloodDrill(SimContext context, List<SimNode> nodes, TwoUsers users) {
     if (load == Load.RECORDED_WRITES) {
       context.events().runUntil(context.now() + REPORT_NANOS_MAX);
     }
+    await("the leaders have rested from the snapshots of earlier floods", this::takesSnapshots);
     long waitsBefore = heavyWaits();
     List<LightClient> clients =
         List.of(users.lightClient(node, load), users.lightClient(node, users.someLoad()));
@@ -70,6 +72,12 @@ record FloodDrill(SimContext context, List<SimNode> nodes, TwoUsers users) {
             .allMatch(shard -> shard.placeOn(node.id()).isPresent());
     return (sent == Load.SNAPSHOTS && flooded.logMillis > 0)
         || (sent == Load.RECORDED_WRITES && flooded == sent && !hasAllShards);
+  }
+
+  private boolean takesSnapshots() {
+    return SimNode.thoseUp(nodes).stream()
+        .flatMap(node -> node.replicas().stream())
+        .noneMatch(RaftReplica::refusesSnapshots);
   }
 
   private long heavyWaits() {

@@ -130,9 +130,12 @@ public final class TwoUsers {
             });
   }
 
-  /** Judges floods in the healed cluster, unless the faults have kept the keyspace from serving. */
+  /**
+   * Judges floods in the healed cluster, unless the faults have kept the keyspace from serving. A
+   * keyspace is never founded if the cluster has lost too many nodes for its replicas.
+   */
   public void drill() {
-    if (isSetUp()) {
+    if (isSetUp() && !ConvergenceChecker.newestMap(nodes).isFounding(KEYSPACE)) {
       var drill = new FloodDrill(context, nodes, this);
       for (int i = 0; i < JUDGED_FLOODS; i++) {
         someServingNode().ifPresent(node -> drill.judge(node, someFlood()));

@@ -100,10 +100,14 @@ final class ReplicaSelector {
 
   /** The replica here, if it knows the leader and the cluster uses forward ids. */
   Optional<RaftReplica> follower(ShardDescriptor shard) {
+    return knowingLeader(shard).filter(_ -> node.map().allows(FeatureLevel.FORWARD_IDS));
+  }
+
+  /** The replica here, if it knows the leader. */
+  Optional<RaftReplica> knowingLeader(ShardDescriptor shard) {
     return placedHere(shard)
         .map(LocalShard::replica)
-        .filter(here -> here.leader() != HardState.NOBODY)
-        .filter(_ -> node.map().allows(FeatureLevel.FORWARD_IDS));
+        .filter(here -> here.leader() != HardState.NOBODY);
   }
 
   /**
@@ -133,7 +137,7 @@ final class ReplicaSelector {
   }
 
   /** A node that is silent already is the last resort, and may still answer requests. */
-  private RemoteShard untilSilent(RemoteShard remote) {
+  RemoteShard untilSilent(RemoteShard remote) {
     return isSilent.test(remote.node()) ? remote : remote.until(() -> isSilent.test(remote.node()));
   }
 

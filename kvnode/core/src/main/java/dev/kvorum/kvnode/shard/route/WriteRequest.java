@@ -44,7 +44,10 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
   private final Supplier<Outcome.Refusal> withoutShard;
   private final Requester requester = Requester.current();
   private boolean mayBeApplied;
-  private boolean hadReplicaHere;
+
+  /** A client's write gets no {@linkplain NodeWriters writer} while this node has a replica. */
+  private boolean reliesOnReplicaHere;
+
   private boolean failsOnLocks;
   private LockPatience chosenPatience = LockPatience.UNTIL_DEADLINE;
 
@@ -99,7 +102,9 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
     if (isDropped()) {
       return dropped();
     }
-    hadReplicaHere |= replicas.placedHere(shard).isPresent();
+    if (ofClient.isPresent() && !isIdempotent()) {
+      reliesOnReplicaHere |= replicas.placedHere(shard).isPresent();
+    }
     long until = until(attempt, deadlineNanos);
     return after(
         shard,
@@ -164,7 +169,7 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
 
   private WriteResult write(ShardDescriptor shard, Shard leader, long untilNanos) {
     if (leader instanceof RemoteShard remote) {
-      if (isIdempotent() || hasReplicaLeft(shard)) {
+      if (isIdempotent()) {
         return replicas
             .untilReplaced(shard, remote)
             .write(command.get(), diskSpace, patience(), untilNanos);
@@ -175,17 +180,12 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
             .untilNobodyAnswers(remote, follower.get())
             .write(ofClient.get(), follower.get(), patience(), untilNanos);
       }
+      if (reliesOnReplicaHere && replicas.knowingLeader(shard).isEmpty()) {
+        // Only the guessed leader can tell the outcome, so waiting is futile once it is silent.
+        return replicas.untilSilent(remote).write(command.get(), diskSpace, patience(), untilNanos);
+      }
     }
     return leader.write(command.get(), diskSpace, patience(), untilNanos);
-  }
-
-  /**
-   * A client's write gets no {@linkplain NodeWriters writer} while this node has a replica. If that
-   * replica then leaves the shard, only the leader can tell the outcome. The write must not wait
-   * until its deadline for a leader that has fallen silent.
-   */
-  private boolean hasReplicaLeft(ShardDescriptor shard) {
-    return ofClient.isPresent() && hadReplicaHere && replicas.placedHere(shard).isEmpty();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.sim.tests;
 
 import static dev.kvorum.kvnode.meta.ClusterState.DEFAULT_KEYSPACE;
+import static dev.kvorum.kvnode.raft.HardState.NOBODY;
 import static dev.kvorum.kvnode.sim.clients.SimClient.bytes;
 import static dev.kvorum.kvnode.sim.tests.Commands.put;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
@@ -170,6 +171,22 @@ class FrozenLeaderTest {
     cluster.network().holdRequestsTo(leader, 0);
     cluster.beginMove(shard, follower, spare);
     cluster.until("the replica has left", () -> !cluster.isPlaced(shard, follower));
+    assertEquals(List.of(), ends);
+    leader.pause(PAUSE_NANOS);
+
+    assertEquals(new Outcome.Unknown(), soon(ends));
+  }
+
+  @Test
+  void aWriteEndsSoonAsUnknownIfItsReplicaKnowsNoLeader() {
+    start();
+    cluster.network().blockShard(follower, cluster.shard());
+    cluster.until("no leader is known", () -> cluster.replica(follower).leader() == NOBODY);
+    cluster.network().holdRequestsTo(leader, cluster.now() + 60 * SECOND);
+    List<Outcome.OfWrite> ends =
+        cluster.begin(
+            follower, (store, until) -> store.write(DEFAULT_KEYSPACE, ADD, until + 30 * SECOND));
+    cluster.pass(2_000);
     assertEquals(List.of(), ends);
     leader.pause(PAUSE_NANOS);
 

@@ -39,7 +39,7 @@ class LauncherTest {
         esac
       done
       for word; do echo "<$word>"; done
-      env | grep '^KV_\\|^J[AD]' | sort
+      env | grep '^KV_\\|^J[AD]\\|^MALLOC_' | sort
       """;
 
   /** Every path has a blank. */
@@ -371,6 +371,13 @@ class LauncherTest {
       environment.put("JDK_JAVA_OPTIONS", options);
       assertFalse(kv("get", "a").out().contains("<-XX:AOTCache="), options);
     }
+  }
+
+  @Test
+  void aBackupHasFewMallocArenasUnlessItsCallerChoosesMore() throws Exception {
+    assertTrue(kv("backup", "verify").out().contains("MALLOC_ARENA_MAX=2"));
+    environment.put("MALLOC_ARENA_MAX", "8");
+    assertTrue(kv("backup", "verify").out().contains("MALLOC_ARENA_MAX=8"));
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.backup;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.Output;
+import dev.kvorum.kvnode.cli.shell.RowProgress;
 import dev.kvorum.kvnode.cli.status.StatusTables;
 import java.io.PrintStream;
 import java.time.Instant;
@@ -14,10 +15,6 @@ import java.util.stream.Collectors;
 final class BackupSummary {
 
   private BackupSummary() {}
-
-  static String rows(long count) {
-    return count == 1 ? "1 row" : String.format(Locale.ROOT, "%,d rows", count);
-  }
 
   static String time(long millis) {
     return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
@@ -39,7 +36,7 @@ final class BackupSummary {
             .formatted(
                 manifest.kind(),
                 manifest.id(),
-                rows(manifest.rows()),
+                RowProgress.count(manifest.rows()),
                 String.join(", ", manifest.keyspaceNames()),
                 StatusTables.bytes(manifest.bytes()),
                 manifest.isSalvage() ? "" : pause,

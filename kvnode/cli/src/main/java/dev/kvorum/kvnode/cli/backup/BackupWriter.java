@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.CutSource;
 import dev.kvorum.kvnode.backup.SalvagedReplica;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.RowProgress;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -28,19 +29,20 @@ record BackupWriter(
   private static final int SALVAGED_PART_BYTES = 2 << 20;
 
   /**
-   * After a failure it deletes what it has written, as the target may be full.
+   * After a failure or a signal it deletes what it has written, as the target may be full.
    *
    * @param kind a {@link Manifest#source}
    * @param chains of the keyspaces whose rows are changes, by name; without these rows
    */
   Manifest write(CutSource source, String kind, String version, Map<String, Manifest.Chain> chains)
       throws IOException {
+    var unfinished = new UnfinishedBackup(folder, err);
     try {
       Cut cut = source.cut();
       List<Manifest.Contents> keyspaces = new ArrayList<>();
       for (CutKeyspace keyspace : cut.keyspaces()) {
         Manifest.Chain chain = chains.getOrDefault(keyspace.name(), Manifest.Chain.WHOLE);
-        keyspaces.add(write(keyspace, source, kind, chain));
+        keyspaces.add(write(keyspace, source, kind, chain, unfinished));
       }
       var manifest =
           new Manifest(
@@ -58,8 +60,10 @@ record BackupWriter(
       folder.write(BackupFolder.MANIFEST, manifest.encode());
       return manifest;
     } catch (IOException | CommandFailedException e) {
-      deleteUnfinished();
+      unfinished.delete();
       throw e;
+    } finally {
+      unfinished.close();
     }
   }
 
@@ -76,7 +80,11 @@ record BackupWriter(
   }
 
   private Manifest.Contents write(
-      CutKeyspace keyspace, CutSource source, String kind, Manifest.Chain chain)
+      CutKeyspace keyspace,
+      CutSource source,
+      String kind,
+      Manifest.Chain chain,
+      UnfinishedBackup unfinished)
       throws IOException {
     boolean isOfReplicas = isOfReplicas(keyspace, kind);
     int bytes = isOfReplicas ? Math.min(partBytes, SALVAGED_PART_BYTES) : partBytes;
@@ -87,6 +95,7 @@ record BackupWriter(
         var writer = new PartWriter(folder, keyspace.name(), bytes, whenStored)) {
       long highestVersion = 0;
       while (rows.hasNext()) {
+        unfinished.throwIfInterrupted();
         BackupRow row = rows.next();
         writer.add(row);
         highestVersion = Math.max(highestVersion, row.version());
@@ -112,16 +121,6 @@ record BackupWriter(
           writer.finish(),
           chain.plus(count),
           replicas);
-    }
-  }
-
-  private void deleteUnfinished() {
-    try {
-      folder.delete(folder::ownFiles);
-    } catch (IOException e) {
-      err.println(
-          "the unfinished backup %s stays until --keep deletes it: %s"
-              .formatted(folder.name().id(), BackupFailures.describe(e)));
     }
   }
 }

@@ -16,6 +16,7 @@ import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.cli.admin.AdminAnswer;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.RowProgress;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
 import dev.kvorum.kvnode.shard.replica.BackgroundRate;
 import dev.kvorum.kvnode.text.Base64Text;

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.CutSource;
 import dev.kvorum.kvnode.backup.RowPage;
+import dev.kvorum.kvnode.cli.shell.RowProgress;
 import dev.kvorum.kvnode.watch.WatchCursor;
 import java.util.HashMap;
 import java.util.Map;
@@ -52,7 +53,7 @@ final class IncrementCut implements CutSource {
       }
       rows += changed.getAsLong();
       if (rows > CHAIN_ROWS_MAX) {
-        return Optional.of("its increments would have over " + BackupSummary.rows(CHAIN_ROWS_MAX));
+        return Optional.of("its increments would have over " + RowProgress.count(CHAIN_ROWS_MAX));
       }
     }
     chains.put(

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.backup;
 
 import dev.kvorum.kvnode.backup.IncrementChain;
+import dev.kvorum.kvnode.cli.shell.RowProgress;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -13,6 +13,7 @@ import dev.kvorum.kvnode.cli.admin.AdminAnswer;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.ProgressPoller;
+import dev.kvorum.kvnode.cli.shell.RowProgress;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
 import java.io.IOException;
 import java.io.PrintStream;

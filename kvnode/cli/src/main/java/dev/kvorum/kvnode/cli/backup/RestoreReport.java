@@ -6,6 +6,7 @@ import dev.kvorum.client.admin.RestoreInfo;
 import dev.kvorum.kvnode.cli.bulk.PrefixResult;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.Output;
+import dev.kvorum.kvnode.cli.shell.RowProgress;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -81,7 +82,7 @@ final class RestoreReport {
   private void print(Restore.Result result) {
     println(
         "keyspace %s is restored: %s from %s"
-            .formatted(result.name(), BackupSummary.rows(result.rows()), point(result.plan())));
+            .formatted(result.name(), RowProgress.count(result.rows()), point(result.plan())));
     String kept =
         "the former one is kept for 7 days: 'kv keyspaces undrop %s --replace' brings it back";
     result.replaced().map(kept::formatted).ifPresent(this::println);

@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.cli.bulk.LiveKeyspace;
 import dev.kvorum.kvnode.cli.bulk.PrefixCopy;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.cli.shell.RowProgress;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.InstantSource;
@@ -158,7 +159,7 @@ record RestoreSequence(
       err.println(
           "keyspace %d of %d: %s, %s"
               .formatted(
-                  i + 1, plans.size(), plan.keyspace().name(), BackupSummary.rows(plan.rows())));
+                  i + 1, plans.size(), plan.keyspace().name(), RowProgress.count(plan.rows())));
       KeyspaceList keyspaces = restore.keyspaces();
       report.add(withRemark(restore.run(plan, destination(plan, keyspaces)), keyspaces));
     }

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.backup;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.SalvagedReplica;
 import dev.kvorum.kvnode.backup.VersionChoice;
+import dev.kvorum.kvnode.cli.shell.RowProgress;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.text.PrintableText;
 import java.io.IOException;
@@ -59,7 +60,7 @@ record SalvagedKeys(List<KeyspaceChain> disks) {
     if (inDoubt.get() > 0) {
       warn.accept(
           "keyspace %s keeps %s that may have been deleted; the output of the restore names the keys"
-              .formatted(name, BackupSummary.rows(inDoubt.get())));
+              .formatted(name, RowProgress.count(inDoubt.get())));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.cli.bulk;
 
 import dev.kvorum.kvnode.cli.format.Row;
 import dev.kvorum.kvnode.cli.format.RowReader;
+import dev.kvorum.kvnode.cli.shell.RowProgress;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,12 +24,13 @@ record FileCheck(
   /**
    * @param firstLine rows before it are left out
    */
-  static FileCheck of(RowReader rows, long firstLine) throws IOException {
+  static FileCheck of(RowReader rows, long firstLine, RowProgress progress) throws IOException {
     long pairs = 0;
     long malformed = 0;
     List<Row.Pair> firstPairs = new ArrayList<>();
     List<String> firstMalformed = new ArrayList<>();
     for (Optional<Row> next = rows.next(); next.isPresent(); next = rows.next()) {
+      progress.add(1);
       if (next.get().line() < firstLine) {
         continue;
       }

@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.cli.shell.FileFailures;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
+import dev.kvorum.kvnode.cli.shell.RowProgress;
 import dev.kvorum.kvnode.text.PrintableText;
 import dev.kvorum.kvnode.text.TtlText;
 import java.io.IOException;
@@ -157,7 +158,10 @@ public final class Import implements Callable<Integer> {
 
   private FileCheck check(InputFile input) throws IOException {
     try (RowReader rows = input.open()) {
-      FileCheck check = FileCheck.of(rows, firstLine);
+      var progress =
+          RowProgress.shownIf(
+              commandEnvironment.outIsScreen(), commandEnvironment.err(), "checked");
+      FileCheck check = FileCheck.of(rows, firstLine, progress);
       rows.warnings().forEach(this::report);
       return check;
     }

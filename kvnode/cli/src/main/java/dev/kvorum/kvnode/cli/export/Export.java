@@ -19,6 +19,7 @@ import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.NewFile;
 import dev.kvorum.kvnode.cli.shell.RangeOptions;
 import dev.kvorum.kvnode.cli.shell.RangeReader;
+import dev.kvorum.kvnode.cli.shell.RowProgress;
 import dev.kvorum.kvnode.engine.KeyRange;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -176,10 +177,12 @@ public final class Export implements Callable<Integer> {
   }
 
   private long write(RangeReader<Entry> pages, OutputStream out) throws IOException {
+    RowProgress progress = progress();
     try (RowWriter writer = RowWriter.open(format.orElseGet(this::formatOfName), out)) {
       while (pages.hasNext() && !commandEnvironment.out().checkError()) {
         for (Entry entry : pages.next()) {
           writer.write(entry);
+          progress.add(1);
         }
       }
       warnOfTtls(writer.ttlsLeftOut());
@@ -191,6 +194,7 @@ public final class Export implements Callable<Integer> {
   }
 
   private long write(SnapshotRows snapshot, long limit, OutputStream out) throws IOException {
+    RowProgress progress = progress();
     long rows = 0;
     try (RowWriter writer = RowWriter.open(format.orElseGet(this::formatOfName), out)) {
       for (; rows < limit && !isOutputClosed(rows); rows++) {
@@ -199,10 +203,19 @@ public final class Export implements Callable<Integer> {
           break;
         }
         writer.write(row.get().entry(), row.get().ttl());
+        progress.add(1);
       }
       warnOfTtls(writer.ttlsLeftOut());
     }
     return rows;
+  }
+
+  /** Rows that go to the screen show the progress themselves. */
+  private RowProgress progress() {
+    return RowProgress.shownIf(
+        commandEnvironment.outIsScreen() && !file.equals(STANDARD_OUTPUT),
+        commandEnvironment.err(),
+        "exported");
   }
 
   /** Asks only now and then, as that flushes the output. */

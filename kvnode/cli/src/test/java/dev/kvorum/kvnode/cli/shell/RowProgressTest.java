@@ -1,4 +1,4 @@
-package dev.kvorum.kvnode.cli.backup;
+package dev.kvorum.kvnode.cli.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,17 +1,19 @@
-package dev.kvorum.kvnode.cli.backup;
+package dev.kvorum.kvnode.cli.shell;
 
 import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.text.ProgressText;
 import dev.kvorum.kvnode.text.TimeLeft;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Tells every few seconds how far a long step is. Thread-safe. */
-final class RowProgress {
+public final class RowProgress {
 
   private static final long EVERY_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -28,7 +30,7 @@ final class RowProgress {
   /**
    * @param step such as {@code default: read back}
    */
-  RowProgress(PrintStream err, String step) {
+  public RowProgress(PrintStream err, String step) {
     this(err, step, System::nanoTime);
   }
 
@@ -39,18 +41,29 @@ final class RowProgress {
     toldAtNanos = clock.getAsLong();
   }
 
+  /** For a command that is silent unless a person watches it. */
+  public static RowProgress shownIf(boolean isWatched, PrintStream err, String step) {
+    return new RowProgress(
+        isWatched ? err : new PrintStream(OutputStream.nullOutputStream()), step);
+  }
+
+  /** Such as {@code 1,200 rows}. */
+  public static String count(long rows) {
+    return rows == 1 ? "1 row" : String.format(Locale.ROOT, "%,d rows", rows);
+  }
+
   /** Also tells what these say. */
-  synchronized RowProgress with(Supplier<Optional<String>> told) {
+  public synchronized RowProgress with(Supplier<Optional<String>> told) {
     figures = told;
     return this;
   }
 
   /** Also tells the bytes and the time left, by the part of some rows that is done. */
-  RowProgress outOf(long allRows, long allBytes) {
+  public RowProgress outOf(long allRows, long allBytes) {
     return withBytes(done -> ByteProgress.ofShare(done, allRows, allBytes));
   }
 
-  RowProgress withBytes(LongFunction<ByteProgress> afterRows) {
+  public RowProgress withBytes(LongFunction<ByteProgress> afterRows) {
     var timeLeft = new TimeLeft(RATE_WINDOW);
     var _ = timeLeft.millis(0, afterRows.apply(0).leftBytes(), clock.getAsLong());
     return with(
@@ -62,19 +75,15 @@ final class RowProgress {
         });
   }
 
-  synchronized void add(long more) {
+  public synchronized void add(long more) {
     rows += more;
     if (clock.getAsLong() - toldAtNanos >= EVERY_NANOS) {
-      err.println(
-          step
-              + " "
-              + BackupSummary.rows(rows)
-              + figures.get().map(text -> ": " + text).orElse(""));
+      err.println(step + " " + count(rows) + figures.get().map(text -> ": " + text).orElse(""));
       toldAtNanos = clock.getAsLong(); // the figures may have taken long
     }
   }
 
-  synchronized long rows() {
+  public synchronized long rows() {
     return rows;
   }
 }

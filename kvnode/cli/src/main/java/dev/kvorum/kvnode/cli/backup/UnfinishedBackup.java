@@ -21,23 +21,22 @@ final class UnfinishedBackup implements AutoCloseable {
   private final PrintStream err;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final StopAtSignal atSignal;
-  private volatile boolean isInterrupted;
 
   UnfinishedBackup(BackupFolder folder, PrintStream err) {
     this.folder = folder;
     this.err = err;
-    atSignal = new StopAtSignal(this::interrupt);
+    atSignal = new StopAtSignal(this::awaitClose);
   }
 
   void throwIfInterrupted() throws InterruptedIOException {
-    if (isInterrupted) {
+    if (atSignal.isSignalled()) {
       throw new InterruptedIOException("the backup was interrupted");
     }
   }
 
   /** Nothing may write to the backup any more. */
   void delete() {
-    if (isInterrupted) {
+    if (atSignal.isSignalled()) {
       err.println("interrupted: deleting the unfinished backup " + folder.name().id());
     }
     try {
@@ -47,8 +46,7 @@ final class UnfinishedBackup implements AutoCloseable {
     }
   }
 
-  private void interrupt() {
-    isInterrupted = true;
+  private void awaitClose() {
     try {
       if (!closed.await(DELETION_MAX.toNanos(), TimeUnit.NANOSECONDS)) {
         reportThatItStays("its target or the cluster is too slow");

@@ -25,6 +25,10 @@ public final class StopAtSignal implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(hook);
   }
 
+  public boolean isSignalled() {
+    return signalled;
+  }
+
   /** Leaves the last word to the hook. */
   public void awaitEndIfSignalled() {
     while (signalled) {

@@ -98,13 +98,12 @@ final class ReplicaSelector {
     return node.clock();
   }
 
-  /** The replica here, if it knows the leader and the cluster uses forward ids. */
-  Optional<RaftReplica> follower(ShardDescriptor shard) {
-    return knowingLeader(shard).filter(_ -> node.map().allows(FeatureLevel.FORWARD_IDS));
+  boolean usesForwardIds() {
+    return node.map().allows(FeatureLevel.FORWARD_IDS);
   }
 
   /** The replica here, if it knows the leader. */
-  Optional<RaftReplica> knowingLeader(ShardDescriptor shard) {
+  Optional<RaftReplica> follower(ShardDescriptor shard) {
     return placedHere(shard)
         .map(LocalShard::replica)
         .filter(here -> here.leader() != HardState.NOBODY);

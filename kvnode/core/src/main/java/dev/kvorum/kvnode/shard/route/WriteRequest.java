@@ -175,12 +175,12 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
             .write(command.get(), diskSpace, patience(), untilNanos);
       }
       Optional<RaftReplica> follower = replicas.follower(shard);
-      if (ofClient.isPresent() && follower.isPresent()) {
+      if (ofClient.isPresent() && follower.isPresent() && replicas.usesForwardIds()) {
         return replicas
             .untilNobodyAnswers(remote, follower.get())
             .write(ofClient.get(), follower.get(), patience(), untilNanos);
       }
-      if (reliesOnReplicaHere && replicas.knowingLeader(shard).isEmpty()) {
+      if (reliesOnReplicaHere && follower.isEmpty()) {
         // Only the guessed leader can tell the outcome, so waiting is futile once it is silent.
         return replicas.untilSilent(remote).write(command.get(), diskSpace, patience(), untilNanos);
       }

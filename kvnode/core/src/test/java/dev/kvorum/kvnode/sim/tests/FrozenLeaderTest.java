@@ -163,10 +163,7 @@ class FrozenLeaderTest {
   void aWriteEndsSoonAsUnknownIfItsReplicaHasLeft() {
     start();
     long shard = cluster.shard();
-    cluster.network().holdRequestsTo(leader, cluster.now() + 60 * SECOND);
-    List<Outcome.OfWrite> ends =
-        cluster.begin(
-            follower, (store, until) -> store.write(DEFAULT_KEYSPACE, ADD, until + 30 * SECOND));
+    List<Outcome.OfWrite> ends = beginPatientWriteThatIsHeldBack();
     cluster.pass(20);
     cluster.network().holdRequestsTo(leader, 0);
     cluster.beginMove(shard, follower, spare);
@@ -182,10 +179,7 @@ class FrozenLeaderTest {
     start();
     cluster.network().blockShard(follower, cluster.shard());
     cluster.until("no leader is known", () -> cluster.replica(follower).leader() == NOBODY);
-    cluster.network().holdRequestsTo(leader, cluster.now() + 60 * SECOND);
-    List<Outcome.OfWrite> ends =
-        cluster.begin(
-            follower, (store, until) -> store.write(DEFAULT_KEYSPACE, ADD, until + 30 * SECOND));
+    List<Outcome.OfWrite> ends = beginPatientWriteThatIsHeldBack();
     cluster.pass(2_000);
     assertEquals(List.of(), ends);
     leader.pause(PAUSE_NANOS);
@@ -249,6 +243,13 @@ class FrozenLeaderTest {
 
   private List<Outcome.OfWrite> begin(SimNode at, Command command) {
     return cluster.begin(at, (store, until) -> store.write(DEFAULT_KEYSPACE, command, until));
+  }
+
+  /** The follower's write has a long timeout, and doesn't reach the leader within it. */
+  private List<Outcome.OfWrite> beginPatientWriteThatIsHeldBack() {
+    cluster.network().holdRequestsTo(leader, cluster.now() + 60 * SECOND);
+    return cluster.begin(
+        follower, (store, until) -> store.write(DEFAULT_KEYSPACE, ADD, until + 30 * SECOND));
   }
 
   private <T> T soon(List<T> ends) {

@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.kvorum</groupId>
   <artifactId>kvorum</artifactId>
-  <version>0.7.0-SNAPSHOT</version>
+  <version>0.8.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Kvorum</name>
   <description>A replicated key-value store whose home is Kubernetes</description>

@@ -336,7 +336,7 @@ spec:
                     \ digits, dashes and dots, as kv.example.com or *.example.com"
                   rule: "!has(self.hostnames) || self.hostnames.all(host, host.matches('^([*][.])?[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$'))"
               image:
-                default: "docker.io/kvorum/kvnode:0.7.0"
+                default: "docker.io/kvorum/kvnode:0.8.0"
                 description: "The nodes' image. Another one is rolled out node by\
                   \ node."
                 type: "string"

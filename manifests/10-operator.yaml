@@ -22,7 +22,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: operator
-        image: docker.io/kvorum/operator:0.7.0
+        image: docker.io/kvorum/operator:0.8.0
         imagePullPolicy: IfNotPresent
         env:
         - name: KVORUM_OPERATOR_NAMESPACE

@@ -20,7 +20,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: app
-        image: docker.io/kvorum/kvnode:0.7.0
+        image: docker.io/kvorum/kvnode:0.8.0
         command:
         - sh
         - -c

@@ -28,7 +28,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: chaos
-        image: docker.io/kvorum/chaos:0.7.0
+        image: docker.io/kvorum/chaos:0.8.0
         imagePullPolicy: IfNotPresent
         env:
         - name: KVORUM_CHAOS_CLUSTER

@@ -29,7 +29,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: backup
-        image: docker.io/kvorum/backup:0.7.0
+        image: docker.io/kvorum/backup:0.8.0
         imagePullPolicy: IfNotPresent
         args: [backup, salvage, --data, /data/kvorum, --scratch, /tmp, --to, "s3://backups/demo"]
         envFrom:

@@ -32,7 +32,7 @@ spec:
       # container; then none runs as root.
       initContainers:
       - name: chown
-        image: docker.io/kvorum/backup:0.7.0
+        image: docker.io/kvorum/backup:0.8.0
         imagePullPolicy: IfNotPresent
         command: [chown, "65532:65532", /target]
         resources:
@@ -55,7 +55,7 @@ spec:
           mountPath: /target
       containers:
       - name: backup
-        image: docker.io/kvorum/backup:0.7.0
+        image: docker.io/kvorum/backup:0.8.0
         imagePullPolicy: IfNotPresent
         args: [backup, salvage, --data, /data/kvorum, --scratch, /tmp, --to, /target/backups]
         env:

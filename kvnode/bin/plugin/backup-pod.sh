@@ -1,6 +1,6 @@
 # Describes a pod of the backup image that reaches a target of backups. The options of the user override the cluster's settings.
 
-default_image=docker.io/kvorum/backup:0.7.0
+default_image=docker.io/kvorum/backup:0.8.0
 container_state='.status.containerStatuses[?(@.name=="backup")].state'
 
 # The target: a bucket or a claim, and what a pod needs to reach it.

@@ -78,7 +78,8 @@ class ReleasedDataTest {
     SIXTH(
         "a8b12581",
         6,
-        Stream.concat(FIFTH.backedUp.stream(), Stream.of("merged")).toArray(String[]::new));
+        Stream.concat(FIFTH.backedUp.stream(), Stream.of("merged")).toArray(String[]::new)),
+    SEVENTH("ccadd8196", 7, SIXTH.backedUp.toArray(String[]::new));
 
     final String data;
     final int level;

@@ -4,7 +4,7 @@ package dev.kvorum.operator.api;
 public final class OperatorVersion {
 
   /** A copy of the build's version, as annotations need a constant; {@code .ci/version} sets it. */
-  public static final String NUMBER = "0.7.0";
+  public static final String NUMBER = "0.8.0";
 
   private OperatorVersion() {}
 }

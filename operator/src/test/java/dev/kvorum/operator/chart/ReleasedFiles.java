@@ -16,7 +16,7 @@ public record ReleasedFiles(String commit) {
   /** 0.5.0, the last release whose CRDs accept values that the operator can't read. */
   public static final ReleasedFiles FIFTH = new ReleasedFiles("5ad8f53f");
 
-  public static final ReleasedFiles LAST = new ReleasedFiles("a8b12581");
+  public static final ReleasedFiles LAST = new ReleasedFiles("ccadd8196");
 
   /** Writes {@code helm} and {@code manifests} into the folder, and returns it. */
   public Path extract(Path folder) throws IOException, InterruptedException {

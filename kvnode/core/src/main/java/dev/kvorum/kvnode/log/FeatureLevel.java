@@ -192,7 +192,7 @@ public final class FeatureLevel {
   public static final int SHORT_LOCK_WAITS = 7;
 
   /** The newest one that this build knows. */
-  public static final int NEWEST = 7;
+  public static final int NEWEST = 8;
 
   private FeatureLevel() {}
 
@@ -206,6 +206,7 @@ public final class FeatureLevel {
       case 5 -> "0.5.0";
       case 6 -> "0.6.0";
       case 7 -> "0.7.0";
+      case 8 -> "0.8.0";
       default -> "a later version";
     };
   }

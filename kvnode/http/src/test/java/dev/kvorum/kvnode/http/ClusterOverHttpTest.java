@@ -106,9 +106,9 @@ class ClusterOverHttpTest {
   void anUpgradeIsFinishedOnceNoNodeIsOld() throws IOException {
     cluster.levels.old.add(FakeCluster.LAST);
     assertEquals(
-        "{\"level\":1,\"newestLevel\":7,\"nodes\":[{\"id\":\"7\",\"ordinal\":0,\"level\":7},"
-            + "{\"id\":\"17446744073709551615\",\"ordinal\":1,\"level\":7},"
-            + "{\"id\":\"101\",\"ordinal\":2,\"level\":7},{\"id\":\"102\",\"ordinal\":3,\"level\":1}],\"obstacle\":\"node"
+        "{\"level\":1,\"newestLevel\":8,\"nodes\":[{\"id\":\"7\",\"ordinal\":0,\"level\":8},"
+            + "{\"id\":\"17446744073709551615\",\"ordinal\":1,\"level\":8},"
+            + "{\"id\":\"101\",\"ordinal\":2,\"level\":8},{\"id\":\"102\",\"ordinal\":3,\"level\":1}],\"obstacle\":\"node"
             + " 3 is old\"}\n",
         answered(200, servers.admin("GET /admin/upgrade")));
     problem(409, "Node 3 is old", servers.admin("POST /admin/upgrade"));
@@ -116,8 +116,8 @@ class ClusterOverHttpTest {
     cluster.levels.old.clear();
     for (int i = 0; i < 2; i++) {
       String finished = answered(200, servers.admin("POST /admin/upgrade"));
-      assertTrue(finished.startsWith("{\"level\":7,"), finished);
-      assertEquals(7, cluster.state().level());
+      assertTrue(finished.startsWith("{\"level\":8,"), finished);
+      assertEquals(8, cluster.state().level());
     }
   }
 

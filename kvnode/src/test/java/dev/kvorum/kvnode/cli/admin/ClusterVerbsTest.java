@@ -147,12 +147,12 @@ class ClusterVerbsTest {
     assertEquals(
         """
         NODE  FEATURE LEVEL
-        kv-0  7
-        kv-1  7
+        kv-0  8
+        kv-1  8
         kv-2  1
-        kv-3  7
+        kv-3  8
 
-        The cluster uses feature level 1, and 7 is the newest.
+        The cluster uses feature level 1, and 8 is the newest.
         The upgrade can't be finished: node 2 is old
         """,
         run(0, "upgrade").out());
@@ -160,10 +160,10 @@ class ClusterVerbsTest {
     servers.cluster.levels.old.clear();
     assertTrue(run(0, "upgrade").out().contains("'kv upgrade finish' does it now"));
     assertEquals(
-        "the cluster uses feature level 7; older versions can't join it any more\n",
+        "the cluster uses feature level 8; older versions can't join it any more\n",
         run(0, "upgrade", "finish").out());
     assertTrue(run(0, "upgrade").out().contains("The upgrade is finished"));
-    assertTrue(run(0, "upgrade", "--json").out().startsWith("{\"level\":7,"));
+    assertTrue(run(0, "upgrade", "--json").out().startsWith("{\"level\":8,"));
   }
 
   @Test

@@ -62,21 +62,26 @@ public record CutKeyspace(
         .toList();
   }
 
+  public CutKeyspace named(String otherName) {
+    return with(otherName, replicationFactor, historyKeeps, shards);
+  }
+
   public CutKeyspace withHistoryOfKeys() {
-    return with(replicationFactor, "keys", shards);
+    return with(name, replicationFactor, "keys", shards);
   }
 
   public CutKeyspace withReplicationFactor(int otherFactor) {
-    return with(otherFactor, historyKeeps, shards);
+    return with(name, otherFactor, historyKeeps, shards);
   }
 
   public CutKeyspace with(List<CutShard> otherShards) {
-    return with(replicationFactor, historyKeeps, otherShards);
+    return with(name, replicationFactor, historyKeeps, otherShards);
   }
 
-  private CutKeyspace with(int otherFactor, String otherHistoryKeeps, List<CutShard> otherShards) {
+  private CutKeyspace with(
+      String otherName, int otherFactor, String otherHistoryKeeps, List<CutShard> otherShards) {
     return new CutKeyspace(
-        name,
+        otherName,
         id,
         mode,
         engine,

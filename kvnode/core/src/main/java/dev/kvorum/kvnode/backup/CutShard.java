@@ -41,6 +41,20 @@ public record CutShard(
         0);
   }
 
+  /** Of a salvaged disk. */
+  public static CutShard of(ShardCopy copy, long node, long stampMillis) {
+    return new CutShard(
+        Long.toString(copy.shard()),
+        Long.toUnsignedString(node),
+        copy.range().from(),
+        copy.range().to(),
+        copy.log().end().term(),
+        copy.log().end().index(),
+        copy.version(),
+        stampMillis,
+        0);
+  }
+
   /**
    * Stands for all shards of a leaderless keyspace, which are read together and by no fixed node.
    *

@@ -24,6 +24,16 @@ public interface CutSource extends AutoCloseable {
     return List.of();
   }
 
+  /** Of a Raft keyspace on a salvaged disk. */
+  default SalvageEvidence evidence(CutKeyspace keyspace) {
+    return SalvageEvidence.NONE;
+  }
+
+  /** Of a salvaged disk. */
+  default SalvagedMap map() {
+    return SalvagedMap.NONE;
+  }
+
   /** How far the rows of a keyspace are read, in words; empty if that is unknown. */
   default Optional<String> progress(String keyspace) {
     return Optional.empty();

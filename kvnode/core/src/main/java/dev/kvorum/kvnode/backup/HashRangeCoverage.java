@@ -2,18 +2,10 @@ package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.meta.HashRange;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 
 /** Chooses shards so that each hash belongs to one of them at most. */
 public final class HashRangeCoverage {
-
-  /**
-   * Of two shards with the same hash this one has the newer keys: the child of a split goes on from
-   * its parent's version, and a merge goes on above the versions of both shards.
-   */
-  public static final Comparator<CutShard> NEWEST_FIRST =
-      Comparator.comparingLong(CutShard::version).reversed();
 
   private List<HashRange> gaps = List.of(HashRange.ALL);
 

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** The keyspaces that a cut has, and those that it names as left out. */
 public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut) {
@@ -22,10 +21,7 @@ public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut)
     /** Those whose history keeps renewals. */
     INCREMENTAL,
 
-    ALL,
-
-    /** As {@link #ALL} at any feature level, since no node takes part. */
-    ON_DISK
+    ALL
   }
 
   /** All keyspaces that a cut can have. */
@@ -43,16 +39,6 @@ public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut)
     return new KeyspaceSelection(taken, leftOut);
   }
 
-  /** Also names the keyspaces that have no name of their own: their data ends with the disk. */
-  public static KeyspaceSelection ofSalvage(ClusterState state) {
-    KeyspaceSelection all = all(state, Modes.ON_DISK);
-    Stream<Cut.LeftOut> unnamed =
-        state.keyspaces().stream()
-            .filter(keyspace -> !keyspace.hasPlainName())
-            .map(each -> new Cut.LeftOut(each.name(), each.isDropped() ? "dropped" : "new"));
-    return new KeyspaceSelection(all.taken, Stream.concat(all.leftOut.stream(), unnamed).toList());
-  }
-
   Map<String, String> idsByName() {
     Map<String, String> ids = new TreeMap<>();
     taken.forEach(keyspace -> ids.put(keyspace.name(), Long.toString(keyspace.id())));
@@ -62,8 +48,7 @@ public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut)
   /** A drop may wait for ever for a shard without a majority, and must not block backups. */
   private static Optional<String> reasonToLeaveOut(
       Keyspace keyspace, ClusterState state, Modes modes) {
-    boolean takesLeaderless =
-        modes == Modes.ON_DISK || (modes == Modes.ALL && allowsLeaderless(state));
+    boolean takesLeaderless = modes == Modes.ALL && allowsLeaderless(state);
     if (keyspace.isLeaderless() && !takesLeaderless) {
       return Optional.of("leaderless");
     }

@@ -64,7 +64,7 @@ public record RecoveryPlan(List<Part> parts, List<Candidate> refused, boolean is
    */
   static RecoveryPlan of(
       ClusterState state, ShardLoss loss, List<Candidate> candidates, Map<Long, FillReport> fills) {
-    List<SurvivorChoice.Piece> pieces = SurvivorChoice.of(candidates);
+    List<CopyChoice.Piece<Candidate>> pieces = SurvivorChoice.of(candidates);
     List<HashRange> gaps = gapsBetween(pieces);
     List<Part> parts = new ArrayList<>();
     for (ShardLoss.Lost lost : loss.shards()) {
@@ -89,21 +89,21 @@ public record RecoveryPlan(List<Part> parts, List<Candidate> refused, boolean is
             && candidates.stream().noneMatch(each -> mayChange(state, each)));
   }
 
-  private static List<HashRange> gapsBetween(List<SurvivorChoice.Piece> pieces) {
+  private static List<HashRange> gapsBetween(List<CopyChoice.Piece<Candidate>> pieces) {
     var coverage = new HashRangeCoverage();
     pieces.forEach(piece -> coverage.claim(piece.range()));
     return coverage.gaps();
   }
 
   private static List<Part> partsOf(
-      ShardLoss.Lost lost, List<SurvivorChoice.Piece> pieces, List<HashRange> gaps) {
+      ShardLoss.Lost lost, List<CopyChoice.Piece<Candidate>> pieces, List<HashRange> gaps) {
     List<Part> parts = new ArrayList<>();
     BiConsumer<HashRange, Optional<Candidate>> add =
         (range, source) ->
             range
                 .intersect(lost.shard().range())
                 .ifPresent(own -> parts.add(new Part(lost, own, source, FillReport.NONE)));
-    pieces.forEach(piece -> add.accept(piece.range(), Optional.of(piece.candidate())));
+    pieces.forEach(piece -> add.accept(piece.range(), Optional.of(piece.copy())));
     gaps.forEach(gap -> add.accept(gap, Optional.empty()));
     parts.sort(Comparator.comparingLong(part -> part.range().from()));
     return parts;

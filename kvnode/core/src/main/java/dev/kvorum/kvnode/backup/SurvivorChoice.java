@@ -1,77 +1,92 @@
 package dev.kvorum.kvnode.backup;
 
-import dev.kvorum.kvnode.meta.HashRange;
-import java.util.ArrayList;
+import dev.kvorum.kvnode.backup.RecoveryPlan.Candidate;
+import dev.kvorum.kvnode.backup.ShardCopy.CommittedVersion;
+import dev.kvorum.kvnode.raft.LogPosition;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/**
- * Chooses the survivors that have the newest keys for each hash. Pure.
- *
- * <ol>
- *   <li>A suspect gets only the hashes that no other survivor has.
- *   <li>Of the replicas of one shard, the one with the newest log counts, as in an election.
- *   <li>Of two shards with the same hash, the younger counts, as it was split off the other. But a
- *       frozen donor gives way to a shard that has absorbed it.
- * </ol>
- *
- * <p>A restore of salvaged disks can't use this rule, because the files of a salvage don't record
- * whether a shard was frozen. Only the higher version tells it of a merge, so it goes by {@link
- * HashRangeCoverage#NEWEST_FIRST}. That can prefer a parent with uncommitted entries to its child.
- */
-final class SurvivorChoice {
+/** Applies {@link CopyChoice} to the survivors of a keyspace. Pure. */
+public final class SurvivorChoice {
 
   private SurvivorChoice() {}
 
-  /** The hashes that a survivor gets. */
-  record Piece(HashRange range, RecoveryPlan.Candidate candidate) {}
-
-  /** The pieces don't overlap, and are in the order of their hashes. */
-  static List<Piece> of(List<RecoveryPlan.Candidate> candidates) {
-    var coverage = new HashRangeCoverage();
-    List<Piece> pieces = new ArrayList<>();
-    for (boolean suspects : List.of(false, true)) {
-      List<RecoveryPlan.Candidate> usable =
-          candidates.stream()
-              .filter(each -> each.isUsable() && each.survivor().suspect() == suspects)
-              .toList();
-      for (RecoveryPlan.Candidate candidate : newestFirst(usable)) {
-        coverage.claim(candidate.range()).forEach(range -> pieces.add(new Piece(range, candidate)));
-      }
-    }
-    pieces.sort(Comparator.comparingLong(piece -> piece.range().from()));
-    return pieces;
-  }
-
-  /** The older logs of a shard follow its newest: they may have hashes that it has split off. */
-  private static List<RecoveryPlan.Candidate> newestFirst(List<RecoveryPlan.Candidate> usable) {
-    Set<Long> absorbed =
+  /** A suspect gets only the hashes that no other survivor has. */
+  static List<CopyChoice.Piece<Candidate>> of(List<Candidate> candidates) {
+    List<Candidate> usable =
+        candidates.stream()
+            .filter(Candidate::isUsable)
+            .sorted(Comparator.comparingLong(each -> -each.survivor().replica()))
+            .toList();
+    Map<Candidate, ShardCopy> copies =
         usable.stream()
-            .filter(each -> isAbsorbed(each, usable))
-            .map(each -> each.survivor().shard())
-            .collect(Collectors.toSet());
-    return usable.stream()
-        .sorted(
-            Comparator.<RecoveryPlan.Candidate, Boolean>comparing(
-                    each -> !absorbed.contains(each.survivor().shard()))
-                .thenComparingLong(each -> each.survivor().shard())
-                .thenComparing(each -> each.report().end().position())
-                .thenComparingLong(each -> each.survivor().replica())
-                .reversed())
-        .toList();
+            .collect(
+                Collectors.toMap(Function.identity(), each -> copyOf(each, usable), (a, _) -> a));
+    var choice = new CopyChoice<Candidate>(copies::get);
+    return choice.pieces(
+        usable,
+        rivals -> {
+          List<Candidate> sound =
+              rivals.stream().filter(each -> !each.survivor().suspect()).toList();
+          return choice.newest(sound.isEmpty() ? rivals : sound);
+        });
   }
 
-  /** A merge goes on above the versions of both its shards. */
-  private static boolean isAbsorbed(
-      RecoveryPlan.Candidate donor, List<RecoveryPlan.Candidate> all) {
-    return donor.report().isFrozen()
-        && all.stream()
-            .filter(other -> other.survivor().shard() != donor.survivor().shard())
-            .anyMatch(
-                other ->
-                    other.range().intersect(donor.range()).isPresent()
-                        && other.report().version() > donor.report().version());
+  /**
+   * A survivor has applied its uncommitted entries, so only the other survivors can tell which of
+   * its versions are committed.
+   *
+   * @param all the survivors of its keyspace that are known
+   */
+  public static ShardCopy copyOf(Candidate survivor, List<Candidate> all) {
+    Candidate owner = parentOfUnprovenChild(survivor, all).orElse(survivor);
+    long version = survivor.report().version();
+    return new ShardCopy(
+        owner.survivor().shard(),
+        survivor.range(),
+        LogOutline.endingAt(owner.report().end().position()),
+        version,
+        owner.equals(survivor) && isLastOwner(survivor, all)
+            ? CommittedVersion.exactly(version)
+            : CommittedVersion.atMost(version));
+  }
+
+  /**
+   * A child without an entry of its own may come from a split that was never committed. Its keys
+   * are then those of a deposed leader, so they count as a copy of the parent on the same node.
+   */
+  private static Optional<Candidate> parentOfUnprovenChild(Candidate child, List<Candidate> all) {
+    return all.stream()
+        .filter(_ -> child.report().end().position().equals(LogPosition.FOUNDING))
+        .filter(other -> other.survivor().node() == child.survivor().node())
+        .filter(other -> other.survivor().shard() < child.survivor().shard())
+        .filter(other -> other.range().to() == child.range().from())
+        .findFirst();
+  }
+
+  /**
+   * Whether no younger shard had hashes of the survivor at the fence, apart from a frozen donor.
+   * Then uncommitted versions do no harm: only a successor can have newer keys, and its versions
+   * are higher still.
+   */
+  private static boolean isLastOwner(Candidate survivor, List<Candidate> all) {
+    List<Long> younger =
+        all.stream()
+            .filter(other -> other.survivor().shard() > survivor.survivor().shard())
+            .filter(other -> other.range().intersect(survivor.range()).isPresent())
+            .map(other -> other.survivor().shard())
+            .toList();
+    return younger.isEmpty()
+        ? survivor.range().to() <= survivor.survivor().range().to()
+        : younger.stream().allMatch(shard -> isFrozen(shard, all));
+  }
+
+  private static boolean isFrozen(long shard, List<Candidate> all) {
+    return all.stream()
+        .anyMatch(each -> each.survivor().shard() == shard && each.report().isFrozen());
   }
 }

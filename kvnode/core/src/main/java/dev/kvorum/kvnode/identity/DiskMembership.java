@@ -169,6 +169,10 @@ public final class DiskMembership {
   }
 
   public List<Long> forkedShards() throws IOException {
+    return forkedShards(disk);
+  }
+
+  public static List<Long> forkedShards(Disk disk) throws IOException {
     return disk.list("").stream()
         .filter(name -> name.matches(FORKED + "\\d{1,18}"))
         .map(name -> Long.parseLong(name.substring(FORKED.length())))

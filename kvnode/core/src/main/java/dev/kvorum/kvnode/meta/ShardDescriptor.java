@@ -62,7 +62,7 @@ public record ShardDescriptor(
         ShardComparison.NONE);
   }
 
-  /** Stands for a shard that was merged into another, and that the map no longer has. */
+  /** Stands for the shard of a replica that the map doesn't have, as after a merge. */
   public static ShardDescriptor retired(long id, String keyspace) {
     return first(id, keyspace, HashRange.ALL, List.of(), ShardPhase.ABSORBED);
   }

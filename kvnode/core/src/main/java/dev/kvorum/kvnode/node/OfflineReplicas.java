@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.backup.EmptyDiskException;
+import dev.kvorum.kvnode.backup.LogOutline;
 import dev.kvorum.kvnode.backup.ReplicaPager;
 import dev.kvorum.kvnode.backup.SalvagedReplica.Condition;
 import dev.kvorum.kvnode.engine.Engine;
@@ -8,6 +9,7 @@ import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.identity.ClusterMapCache;
+import dev.kvorum.kvnode.identity.DiskMembership;
 import dev.kvorum.kvnode.log.DataDirectory;
 import dev.kvorum.kvnode.log.DataDirectoryCopy;
 import dev.kvorum.kvnode.log.RecoveredReplica;
@@ -18,6 +20,7 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.Survivor;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.PeerResponseHandler;
 import dev.kvorum.kvnode.peer.Peers;
@@ -90,7 +93,10 @@ final class OfflineReplicas implements AutoCloseable {
   private final DataDirectory directory;
   private final Engines engines;
   private final WalWriter walWriter;
+  private final OfflineStorage storage;
   private final LocalReplicas replicas;
+  private final ClusterState savedState;
+  private final LogOutlines outlines;
   private boolean isLogDamaged;
 
   /** Damage that a reader finds later must not start a repair, which would close engines. */
@@ -99,13 +105,16 @@ final class OfflineReplicas implements AutoCloseable {
   OfflineReplicas(Path data, Consumer<String> report) throws IOException {
     directory = DataDirectory.open(data);
     map.update(new ClusterMapCache(directory.disk()).read().orElseThrow(this::withoutMap));
-    map.saved(state());
+    savedState = state();
+    map.saved(savedState);
+    map.addListener(map::saved); // otherwise a survivor waits for a map that nobody saves
     directory.home().checkLogExists(directory.disk());
     engines = new Engines(data, CACHE_BYTES, CACHE_BYTES, threads);
     Wal wal =
         DataDirectoryCopy.openLog(
             directory.disk(), this::indexInEngine, report.andThen(_ -> isLogDamaged = true));
     wal.recovered().forEach(log -> logs.put(log.replica(), log));
+    outlines = new LogOutlines(wal, DiskMembership.forkedShards(directory.disk()), isLogDamaged);
     walWriter = new WalWriter(wal);
 
     var context =
@@ -123,12 +132,13 @@ final class OfflineReplicas implements AutoCloseable {
             NodePressure.withoutPeers(),
             new EventLog(Clock.SYSTEM, map),
             ComparisonListener.NONE);
+    storage = new OfflineStorage(context, engines, local);
     replicas =
         new LocalReplicas(
             node(),
             context,
             scheduler,
-            new ReplicaStorage(context, engines, local),
+            storage,
             RaftOptions.DEFAULT,
             new JournalMemory(new HeapBudget(0).account(HeapShare.JOURNALS)),
             new RepairPolicy(RepairOptions.of(false), directory.disk(), Clock.SYSTEM));
@@ -168,29 +178,62 @@ final class OfflineReplicas implements AutoCloseable {
     return directory.home().identity().nodeId();
   }
 
+  /** With the end of meta's log on this disk, which may never have been committed. */
   ClusterState state() {
     return map.state().orElseThrow();
   }
 
-  /** With the survivors of fenced shards, and without the successors that are being filled. */
-  List<RaftReplica> replicasOf(Keyspace keyspace) {
-    ClusterState state = state();
-    return Stream.concat(
-            state
-                .allShardsOf(keyspace.name())
-                .filter(shard -> state.sourceOfSuccessor(shard).isEmpty())
-                .flatMap(shard -> local.replicaOfShard(shard.id()).stream()),
-            state.recoveries().survivorsOf(keyspace).stream()
-                .flatMap(survivor -> replicas.survivors().find(survivor.replica()).stream())
-                .flatMap(found -> found.replica().stream()))
+  /** The map that the node has saved, which is committed. */
+  ClusterState savedState() {
+    return savedState;
+  }
+
+  /**
+   * A Raft replica that has applied its log.
+   *
+   * @param hadLog false for one that only this salvage has made
+   * @param survivor present if it may have applied uncommitted entries before the salvage
+   */
+  record Replayed(
+      ReplayedShard shard, LogOutline log, boolean hadLog, Optional<Survivor> survivor) {}
+
+  List<Replayed> replicasOf(Keyspace keyspace) {
+    List<Replayed> found = new ArrayList<>();
+    for (RaftReplica replica : running()) {
+      storage
+          .shardOf(replica, keyspace.id())
+          .ifPresent(shard -> found.add(replayed(replica, shard)));
+    }
+    return found;
+  }
+
+  private Replayed replayed(RaftReplica replica, ReplayedShard shard) {
+    Optional<Survivor> survivor = savedState.recoveries().survivor(replica.id());
+    long committedIndex = survivor.isPresent() ? 0 : shard.committedIndex();
+    return new Replayed(
+        shard,
+        outlines.of(replica.id(), position(replica), committedIndex),
+        logs.containsKey(replica.id()),
+        survivor);
+  }
+
+  /** The shards that have a log here, and whose keyspace nothing on this disk tells. */
+  List<Long> unknownShards() {
+    List<Long> running = running().stream().map(RaftReplica::id).toList();
+    return logs.values().stream()
+        .filter(log -> !running.contains(log.replica()))
+        .map(log -> log.base().shard())
+        .filter(shard -> shard >= state().next().shard())
+        .sorted()
         .toList();
   }
 
   /** The replicas of a leaderless keyspace that have entered an epoch. */
   List<ReplicaPager> pagersOf(Keyspace keyspace, Consumer<String> report) {
-    ClusterState state = state();
+    ClusterState state = state().keyspace(keyspace.id()).isPresent() ? state() : savedState;
+    String name = state.keyspace(keyspace.id()).orElseThrow().name();
     List<ReplicaPager> pagers = new ArrayList<>();
-    for (ShardDescriptor shard : state.allShardsOf(keyspace.name()).toList()) {
+    for (ShardDescriptor shard : state.allShardsOf(name).toList()) {
       Optional<NodeHealth.DamagedReplica> damage =
           damaged().filter(each -> each.shard() == shard.id()).findFirst();
       damage.ifPresent(
@@ -218,7 +261,7 @@ final class OfflineReplicas implements AutoCloseable {
    * The last entry of the disk that a replica has applied. The only voter of a shard elects itself,
    * and adds entries that don't count.
    */
-  LogPosition position(RaftReplica replica) {
+  private LogPosition position(RaftReplica replica) {
     long index = Math.min(replica.machine().engine().appliedIndex(), lastOnDisk(replica));
     RecoveredReplica log = logs.get(replica.id());
     return new LogPosition(index, log == null ? LogPosition.FOUNDING.term() : log.termAt(index));
@@ -303,6 +346,7 @@ final class OfflineReplicas implements AutoCloseable {
   public void close() throws IOException {
     scheduler.stop();
     threads.join("replicas");
+    storage.closeViews();
     background.close();
     walWriter.stop();
     threads.join("wal");

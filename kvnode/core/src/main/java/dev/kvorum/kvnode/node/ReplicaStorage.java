@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The engines and files of a node's replicas; adds opened replicas to {@link LocalShards}. */
-final class ReplicaStorage implements LocalReplicas.Storage {
+sealed class ReplicaStorage implements LocalReplicas.Storage permits OfflineStorage {
 
   private final ReplicaContext context;
   private final Engines engines;

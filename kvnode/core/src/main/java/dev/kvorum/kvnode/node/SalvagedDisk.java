@@ -4,25 +4,19 @@ import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.CutSource;
-import dev.kvorum.kvnode.backup.HashRangeCoverage;
-import dev.kvorum.kvnode.backup.KeyspaceSelection;
+import dev.kvorum.kvnode.backup.KeyspaceChoice;
 import dev.kvorum.kvnode.backup.ReplicaPager;
 import dev.kvorum.kvnode.backup.RowPage;
+import dev.kvorum.kvnode.backup.SalvageEvidence;
+import dev.kvorum.kvnode.backup.SalvagedMap;
+import dev.kvorum.kvnode.backup.SalvagedMap.KeyspaceState;
 import dev.kvorum.kvnode.backup.SalvagedReplica;
-import dev.kvorum.kvnode.backup.ShardViewPager;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.log.DataDirectoryCopy;
 import dev.kvorum.kvnode.log.DataDirectoryException;
 import dev.kvorum.kvnode.log.WalDamagedException;
-import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Keyspace;
-import dev.kvorum.kvnode.shard.machine.ShardView;
-import dev.kvorum.kvnode.shard.machine.StateMachine;
-import dev.kvorum.kvnode.shard.machine.command.AttemptId;
-import dev.kvorum.kvnode.shard.machine.result.Tickets;
-import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.text.PrintableText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,11 +28,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -54,11 +46,14 @@ public final class SalvagedDisk implements CutSource {
 
   private final Path copy;
   private final OfflineReplicas replicas;
-  private final Map<CutShard, ShardViewPager> views = new HashMap<>();
+
+  /** Of the Raft keyspaces, by their ids. */
+  private final Map<String, SalvagedShards> shards = new HashMap<>();
 
   /** Of the leaderless replicas, by the id of their shard. */
   private final Map<String, ReplicaPager> pagers = new HashMap<>();
 
+  private final SalvagedMap map;
   private final Cut cut;
 
   /**
@@ -99,26 +94,49 @@ public final class SalvagedDisk implements CutSource {
           "shard %d: the end of its log needs a replica that this disk lacks, and is left out"
               .formatted(shard));
     }
-    ClusterState state = replicas.state();
-    KeyspaceSelection selection = KeyspaceSelection.ofSalvage(state);
-    List<CutKeyspace> keyspaces =
-        selection.taken().stream()
-            .map(
-                keyspace ->
-                    CutKeyspace.of(
-                        keyspace,
-                        keyspace.isLeaderless()
-                            ? leaderlessShards(keyspace, report)
-                            : view(keyspace, stoppedMillis, report)))
-            .toList();
+    for (long shard : replicas.unknownShards()) {
+      report.accept("shard %d: the map on this disk lacks it, so it is left out".formatted(shard));
+    }
+    var known = new KeyspacesOnDisk(replicas);
+    map = known.map(report);
+    KeyspaceChoice choice = KeyspaceChoice.of(List.of(map));
+    List<CutKeyspace> keyspaces = new ArrayList<>();
+    for (KeyspaceState serving : choice.serving().values()) {
+      keyspaces.add(
+          read(known.keyspace(serving.id()), stoppedMillis, report).named(serving.name()));
+    }
+    // Another disk may show that such a keyspace was opened later.
+    for (KeyspaceState other : choice.others()) {
+      Keyspace keyspace = known.keyspace(other.id());
+      boolean mayLackRows = keyspace.isLeaderless() && other.phase() == SalvagedMap.Phase.NEW;
+      if (!mayLackRows) {
+        keyspaces.add(read(keyspace, stoppedMillis, _ -> {}).named(other.nameWhenSetAside()));
+      }
+    }
     cut =
         new Cut(
             "",
-            state.clusterId().toString(),
+            replicas.state().clusterId().toString(),
             System.currentTimeMillis(),
             0,
             keyspaces,
-            selection.leftOut());
+            choice.leftOut());
+  }
+
+  private CutKeyspace read(Keyspace keyspace, long stoppedMillis, Consumer<String> report) {
+    if (keyspace.isLeaderless()) {
+      return CutKeyspace.of(keyspace, leaderlessShards(keyspace, report));
+    }
+    var chosen = new SalvagedShards(keyspace, replicas, stoppedMillis);
+    shards.put(Long.toString(keyspace.id()), chosen);
+    for (byte[] key : chosen.undecidedKeys()) {
+      report.accept(
+          "keyspace %s: key %s keeps its old value, as this disk lacks the decision of its transaction"
+              .formatted(
+                  keyspace.plainName(),
+                  PrintableText.escaped(new String(key, StandardCharsets.UTF_8))));
+    }
+    return CutKeyspace.of(keyspace, chosen.shards());
   }
 
   /** When the node last wrote to its log, by the wall clock; 0 if it has no log. */
@@ -144,70 +162,6 @@ public final class SalvagedDisk implements CutSource {
     return shards;
   }
 
-  /** Where two replicas have the same hashes, as in a merge, the one with the newer keys counts. */
-  private List<CutShard> view(Keyspace keyspace, long stoppedMillis, Consumer<String> report) {
-    Map<CutShard, RaftReplica> here = new LinkedHashMap<>();
-    replicas
-        .replicasOf(keyspace)
-        .forEach(replica -> describe(replica).ifPresent(shard -> here.put(shard, replica)));
-    var coverage = new HashRangeCoverage();
-    List<CutShard> parts = new ArrayList<>();
-    List<ShardView> taken = new ArrayList<>();
-    for (CutShard shard : here.keySet().stream().sorted(HashRangeCoverage.NEWEST_FIRST).toList()) {
-      for (HashRange range : coverage.claim(shard.range())) {
-        StateMachine machine = Objects.requireNonNull(here.get(shard)).machine();
-        ShardView view = ShardView.of(machine).orElseThrow();
-        taken.add(view);
-        views.put(
-            shard.within(range),
-            new ShardViewPager(
-                view, new ShardView.Selection(range, dateAheadMillis(machine, stoppedMillis))));
-        parts.add(shard.within(range));
-      }
-    }
-    resolveLocks(keyspace, taken, report);
-    return parts;
-  }
-
-  /**
-   * The time of a shard may be years from the date (safety rule B8). If the shard has logged no
-   * date, a key keeps at least the rest of its life from when the node has stopped.
-   */
-  private static long dateAheadMillis(StateMachine machine, long stoppedMillis) {
-    return machine.dateAheadMillis().orElse(Math.max(0, stoppedMillis - machine.stampMillis()));
-  }
-
-  /** Prepared writes count if this disk has their commit. Those without a decision are left out. */
-  private static void resolveLocks(
-      Keyspace keyspace, List<ShardView> views, Consumer<String> report) {
-    List<AttemptId> open = views.stream().flatMap(view -> view.openAttempts().stream()).toList();
-    Map<AttemptId, Tickets> decided = new HashMap<>();
-    views.forEach(view -> decided.putAll(view.decisionsOf(open)));
-    for (ShardView view : views) {
-      view.setCommits(decided);
-      for (byte[] key : view.writtenKeys(attempt -> !decided.containsKey(attempt))) {
-        report.accept(
-            "keyspace %s: key %s keeps its old value, as this disk lacks the decision of its transaction"
-                .formatted(
-                    keyspace.name(),
-                    PrintableText.escaped(new String(key, StandardCharsets.UTF_8))));
-      }
-    }
-  }
-
-  /** Empty for a replica that has no state yet, or may lack rows of its restore. */
-  private Optional<CutShard> describe(RaftReplica replica) {
-    return ShardView.of(replica.machine())
-        .flatMap(
-            view -> {
-              try (view) {
-                return view.state().settings().loading()
-                    ? Optional.<CutShard>empty()
-                    : Optional.of(CutShard.of(view, replicas.node(), replicas.position(replica)));
-              }
-            });
-  }
-
   @Override
   public Cut cut() {
     return cut;
@@ -223,7 +177,21 @@ public final class SalvagedDisk implements CutSource {
     ReplicaPager pager = pagers.get(shard.id());
     return pager != null
         ? pager.next(bytesMax)
-        : Objects.requireNonNull(views.get(shard)).read(number, bytesMax).orElseThrow();
+        : shards.values().stream()
+            .flatMap(each -> each.page(shard, number, bytesMax).stream())
+            .findFirst()
+            .orElseThrow();
+  }
+
+  @Override
+  public SalvageEvidence evidence(CutKeyspace keyspace) {
+    SalvagedShards chosen = shards.get(keyspace.id());
+    return chosen == null ? SalvageEvidence.NONE : chosen.evidence();
+  }
+
+  @Override
+  public SalvagedMap map() {
+    return map;
   }
 
   @Override
@@ -236,7 +204,7 @@ public final class SalvagedDisk implements CutSource {
   @Override
   public void close() {
     try {
-      views.values().forEach(ShardViewPager::close);
+      shards.values().forEach(SalvagedShards::close);
       replicas.close();
       Directories.delete(copy);
     } catch (IOException e) {

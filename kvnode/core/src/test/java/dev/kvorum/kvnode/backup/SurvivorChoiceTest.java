@@ -35,6 +35,8 @@ class SurvivorChoiceTest {
           before a merge           | r 1 0-4 2/9 9, d 2 4-8 1/5 20 frozen                  | 0-4 r, 4-8 d
           after a merge            | r 1 0-8 2/9 21, d 2 4-8 1/5 20 frozen, e 2 4-8 1/4 20 | 0-8 r
           a donor beats its parent | p 1 0-8 2/9 9, d 2 4-8 1/5 20 frozen                  | 0-4 p, 4-8 d
+          an uncommitted split     | a 1 0-4 2/9 9, c 2 4-8 0/1 9, b 1 0-8 3/5 5           | 0-8 b
+          a split in the last log  | a 1 0-4 3/9 9, c 2 4-8 0/1 9, b 1 0-8 3/5 5           | 0-4 a, 4-8 c
           """)
   void ruleD7_eachHashComesFromTheNewestUsableSurvivor(String name, String all, String expected) {
     List<Candidate> candidates = Stream.of(all.split(", ")).map(SurvivorChoiceTest::parse).toList();
@@ -50,7 +52,7 @@ class SurvivorChoiceTest {
                     .formatted(
                         piece.range().from(),
                         piece.range().to(),
-                        (char) piece.candidate().survivor().replica()))
+                        (char) piece.copy().survivor().replica()))
         .collect(Collectors.joining(", "));
   }
 

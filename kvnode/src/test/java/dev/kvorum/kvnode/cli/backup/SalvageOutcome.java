@@ -34,7 +34,7 @@ record SalvageOutcome(
     RestorePlan plan =
         new RestorePlanner(
                 repository.catalog(),
-                new RestorePlanner.Choice(ids, Optional.empty(), Optional.empty()),
+                new RestorePlanner.Choice(ids, Optional.empty(), Optional.empty(), List.of()),
                 gapExitCode,
                 warnings::add,
                 new PrintStream(said, true, UTF_8))

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
       "  kv backup plan 20261229T020000Z-5f0c 20261229T020100Z-77d1 --in /backups",
       "",
       "Run it on salvaged disks before you give up the old cluster. The exit code is 8 if the",
-      "restore would lack something that you haven't accepted."
+      "restore would lack something that you haven't accepted, or needs your choice of a disk."
     })
 final class BackupPlan implements Callable<Integer> {
 
@@ -55,6 +55,7 @@ final class BackupPlan implements Callable<Integer> {
       description = "Accept that a regular backup has writes that the disks lack.")
   private boolean ignoresNewerBackup;
 
+  @Mixin private PreferOption prefer;
   @Mixin private BackupLocation.In location;
   @Mixin private Output output;
   @Mixin private HelpOption help;
@@ -78,7 +79,7 @@ final class BackupPlan implements Callable<Integer> {
     var planner =
         new RestorePlanner(
             repository.catalog(),
-            new RestorePlanner.Choice(ids, Optional.empty(), Optional.empty()),
+            new RestorePlanner.Choice(ids, Optional.empty(), Optional.empty(), prefer.ids()),
             Optional.empty(),
             warnings,
             commandEnvironment.err());

@@ -46,11 +46,14 @@ record BackupReader(BackupFolder folder, Manifest.Contents contents, RowSink sin
     var progress =
         new RowProgress(err, "read back")
             .outOf(
-                points.stream().mapToLong(point -> point.manifest().rows()).sum(),
+                points.stream()
+                    .flatMap(point -> point.manifest().allContents().stream())
+                    .mapToLong(Manifest.Contents::rows)
+                    .sum(),
                 points.stream().mapToLong(point -> point.manifest().bytes()).sum());
     List<BackupReader> readers = new ArrayList<>();
     for (RestorePoint point : points) {
-      for (Manifest.Contents contents : point.manifest().keyspaces()) {
+      for (Manifest.Contents contents : point.manifest().allContents()) {
         readers.add(new BackupReader(point.folder(), contents, rows -> progress.add(rows.size())));
       }
     }

@@ -90,6 +90,7 @@ final class BackupRestore implements Callable<Integer> {
       description = "Restore salvaged disks although none has some of the shards.")
   private boolean isIncomplete;
 
+  @Mixin private PreferOption prefer;
   @Mixin private AdminTarget target;
   @Mixin private Output output;
   @Mixin private HelpOption help;
@@ -142,7 +143,8 @@ final class BackupRestore implements Callable<Integer> {
   private RestorePlanner planner(BackupRepository repository, RestoreReport report) {
     return new RestorePlanner(
         repository.catalog(),
-        new RestorePlanner.Choice(ids, before, Optional.of(oneKeyspace()).filter(_ -> !isAll)),
+        new RestorePlanner.Choice(
+            ids, before, Optional.of(oneKeyspace()).filter(_ -> !isAll), prefer.ids()),
         Optional.of(record.isPresent() ? ExitCode.REFUSED : ExitCode.FAILED)
             .filter(_ -> !isIncomplete),
         report::warn,

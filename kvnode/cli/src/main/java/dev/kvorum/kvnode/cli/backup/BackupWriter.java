@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.backup.CutSource;
 import dev.kvorum.kvnode.backup.SalvagedReplica;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.RowProgress;
+import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -40,9 +41,11 @@ record BackupWriter(
     try {
       Cut cut = source.cut();
       List<Manifest.Contents> keyspaces = new ArrayList<>();
+      List<Manifest.Contents> setAside = new ArrayList<>();
       for (CutKeyspace keyspace : cut.keyspaces()) {
         Manifest.Chain chain = chains.getOrDefault(keyspace.name(), Manifest.Chain.WHOLE);
-        keyspaces.add(write(keyspace, source, kind, chain, unfinished));
+        boolean isSetAside = kind.equals(Manifest.SALVAGE) && !Keyspace.isName(keyspace.name());
+        (isSetAside ? setAside : keyspaces).add(write(keyspace, source, kind, chain, unfinished));
       }
       var manifest =
           new Manifest(
@@ -56,7 +59,8 @@ record BackupWriter(
               keyspaces,
               cut.leftOut(),
               source.isOfAllKeyspaces(),
-              cut.keyspaceIds());
+              cut.keyspaceIds(),
+              new Manifest.Disk(source.map(), setAside));
       folder.write(BackupFolder.MANIFEST, manifest.encode());
       return manifest;
     } catch (IOException | CommandFailedException e) {
@@ -120,7 +124,8 @@ record BackupWriter(
           rows.sum().hex(),
           writer.finish(),
           chain.plus(count),
-          replicas);
+          replicas,
+          source.evidence(keyspace));
     }
   }
 }

@@ -14,6 +14,8 @@ import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.HashRangeCoverage;
 import dev.kvorum.kvnode.backup.RowChecksum;
+import dev.kvorum.kvnode.backup.SalvageEvidence;
+import dev.kvorum.kvnode.backup.SalvagedMap;
 import dev.kvorum.kvnode.backup.SalvagedReplica;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -34,6 +36,7 @@ import java.util.stream.Stream;
  * @param pauseMicros for how long writes have waited
  * @param allKeyspaces whether all keyspaces were asked for; false in backups of 0.2.0
  * @param keyspaceIds as in the {@link Cut}; empty before 0.5.0
+ * @param disk of a salvage
  */
 record Manifest(
     int format,
@@ -46,7 +49,8 @@ record Manifest(
     List<Contents> keyspaces,
     List<Cut.LeftOut> leftOut,
     boolean allKeyspaces,
-    Map<String, String> keyspaceIds) {
+    Map<String, String> keyspaceIds,
+    Disk disk) {
 
   static final int FORMAT = 1;
 
@@ -79,10 +83,20 @@ record Manifest(
           .build();
 
   /**
+   * What a salvage has besides the keyspaces that served.
+   *
+   * @param setAside the keyspaces that were dropped or not opened yet, named {@code NAME~ID}
+   */
+  record Disk(SalvagedMap map, List<Contents> setAside) {
+    static final Disk NONE = new Disk(SalvagedMap.NONE, List.of());
+  }
+
+  /**
    * The rows of one keyspace.
    *
    * @param sum as the nodes have computed it: see {@link RowChecksum}
    * @param replicas of a leaderless keyspace in a salvage, whose rows include deletions
+   * @param evidence of a Raft keyspace in a salvage
    */
   record Contents(
       CutKeyspace keyspace,
@@ -90,9 +104,10 @@ record Manifest(
       String sum,
       List<Part> parts,
       Chain chain,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<SalvagedReplica> replicas) {
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<SalvagedReplica> replicas,
+      SalvageEvidence evidence) {
     Contents(CutKeyspace keyspace, long rows, String sum, List<Part> parts, Chain chain) {
-      this(keyspace, rows, sum, parts, chain, List.of());
+      this(keyspace, rows, sum, parts, chain, List.of(), SalvageEvidence.NONE);
     }
 
     RowChecksum rowSum() {
@@ -125,13 +140,14 @@ record Manifest(
           && keyspace.id().matches("\\d{1,18}")
           && (chain.isWhole() || BackupName.isId(chain.parent()))
           && parts.stream()
-              .allMatch(part -> part.name().matches("[a-z][a-z0-9-]*/\\d+\\.ndjson\\.gz"))
-          && replicas.stream().allMatch(replica -> replica.shard().id().matches("\\d{1,18}"))
+              .allMatch(part -> part.name().matches("[a-z][a-z0-9-]*(~\\d+)?/\\d+\\.ndjson\\.gz"))
+          && (evidence.copies().isEmpty() || evidence.copies().size() == keyspace.shards().size())
           && Stream.concat(
                   keyspace.shards().stream(), replicas.stream().map(SalvagedReplica::shard))
               .allMatch(
                   shard ->
-                      0 <= shard.from()
+                      shard.id().matches("\\d{1,18}")
+                          && 0 <= shard.from()
                           && shard.from() < shard.to()
                           && shard.to() <= HashRange.END);
     }
@@ -208,9 +224,14 @@ record Manifest(
     return keyspaceNames().stream().filter(name -> !contents(name).gaps().isEmpty()).toList();
   }
 
+  /** With the keyspaces that a salvage has set aside. */
+  List<Contents> allContents() {
+    return Stream.concat(keyspaces.stream(), disk.setAside().stream()).toList();
+  }
+
   /** Fails with the names that the backup has. */
   Contents contents(String keyspace) {
-    return keyspaces.stream()
+    return allContents().stream()
         .filter(contents -> contents.keyspace().name().equals(keyspace))
         .findFirst()
         .orElseThrow(
@@ -226,11 +247,15 @@ record Manifest(
   }
 
   long bytes() {
-    return keyspaces.stream().mapToLong(Contents::bytes).sum();
+    return allContents().stream().mapToLong(Contents::bytes).sum();
   }
 
   byte[] encode() {
     ObjectNode json = JSON.valueToTree(this);
+    if (disk.equals(Disk.NONE)) {
+      json.remove("disk");
+      json.path("keyspaces").forEach(contents -> ((ObjectNode) contents).remove("evidence"));
+    }
     json.set("notPointInTime", JSON.valueToTree(notPointInTime()));
     return (json.toPrettyString() + "\n").getBytes(StandardCharsets.UTF_8);
   }
@@ -258,13 +283,16 @@ record Manifest(
       }
       addDefault(json, "allKeyspaces", false);
       addDefault(json, "keyspaceIds", Map.of());
+      addDefault(json, "disk", Disk.NONE);
+      json.path("disk").path("setAside").forEach(each -> addDefault(each, "replicas", List.of()));
       for (JsonNode contents : json.path("keyspaces")) {
+        addDefault(contents, "evidence", SalvageEvidence.NONE);
         addDefault(contents, "chain", Chain.WHOLE);
         addDefault(contents, "replicas", List.of());
         addDefaults(contents.path("keyspace"));
       }
       Manifest manifest = json.isObject() ? JSON.treeToValue(json, Manifest.class) : null;
-      if (manifest == null || !manifest.keyspaces.stream().allMatch(Contents::isValid)) {
+      if (manifest == null || !manifest.allContents().stream().allMatch(Contents::isValid)) {
         throw new DamagedBackupException(backup, "manifest.json is no manifest");
       }
       if (!manifest.cluster.equals(backup.cluster())

@@ -3,14 +3,11 @@ package dev.kvorum.kvnode.cli.backup;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.HashRangeCoverage;
-import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,13 +18,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Says from which backup each hash of a keyspace is restored. One cut has all of them. Among
- * salvaged disks, each shard comes from the log with the highest last term, and then the highest
- * index: as in an election, that one has all committed entries that any of them has. A leaderless
- * keyspace has no such log, and its keys come from all disks: see {@link SalvagedKeys}.
+ * Says from which backup each hash of a keyspace is restored. One cut has all of them, and {@link
+ * DiskChoice} chooses among salvaged disks. A leaderless keyspace has no common log, so its keys
+ * come from all disks: see {@link SalvagedKeys}.
  *
  * @param keyspace has the settings to restore
- * @param parts in the order of their hashes
+ * @param parts in the order of their hashes; those of leaderless replicas overlap
  * @param gaps the hashes that no backup has
  * @param newerBackup a regular backup with writes that the salvaged disks lack
  */
@@ -38,69 +34,33 @@ record RestorePlan(
     List<HashRange> gaps,
     Optional<Manifest> newerBackup) {
 
-  private static final Comparator<CutShard> BY_LOG =
-      Comparator.comparingLong(CutShard::term).thenComparingLong(CutShard::index);
+  record Part(KeyspaceChain source, CutShard shard) {
+    String backup() {
+      return source.manifest().id();
+    }
 
-  record Part(KeyspaceChain source, CutShard shard) {}
+    String describe() {
+      return backup() + ": " + RestorePlan.describe(shard);
+    }
+  }
 
-  static RestorePlan of(List<KeyspaceChain> sources) {
-    checkOneKeyspace(sources);
-    List<Part> copies =
-        sources.stream()
-            .flatMap(
-                source ->
-                    source.contents().keyspace().shards().stream()
-                        .map(shard -> new Part(source, shard)))
-            .toList();
-    // A log that is behind still counts for hashes that its shard has split off since, if no disk
-    // has the child.
-    Comparator<Part> order =
-        Comparator.<Part, Boolean>comparing(copy -> hasOlderLog(copy.shard(), copies))
-            .thenComparing(Part::shard, HashRangeCoverage.NEWEST_FIRST);
+  /** Of a backup or an increment of a running cluster. */
+  static RestorePlan ofCut(KeyspaceChain source) {
+    CutKeyspace keyspace = source.contents().keyspace();
+    return of(keyspace, List.of(source), partsOf(source));
+  }
+
+  /** All shards of a source. */
+  static List<Part> partsOf(KeyspaceChain source) {
+    return source.contents().keyspace().shards().stream()
+        .map(shard -> new Part(source, shard))
+        .toList();
+  }
+
+  static RestorePlan of(CutKeyspace keyspace, List<KeyspaceChain> sources, List<Part> parts) {
     var coverage = new HashRangeCoverage();
-    List<Part> parts = new ArrayList<>();
-    for (Part copy : copies.stream().sorted(order).toList()) {
-      coverage
-          .claim(copy.shard().range())
-          .forEach(range -> parts.add(new Part(copy.source(), copy.shard().within(range))));
-    }
-    parts.sort(Comparator.comparingLong(part -> part.shard().from()));
-    return new RestorePlan(
-        sources.getFirst().contents().keyspace(),
-        sources,
-        parts,
-        coverage.gaps(),
-        Optional.empty());
-  }
-
-  private static boolean hasOlderLog(CutShard shard, List<Part> copies) {
-    return copies.stream()
-        .anyMatch(
-            other ->
-                other.shard().id().equals(shard.id()) && BY_LOG.compare(other.shard(), shard) > 0);
-  }
-
-  private static void checkOneKeyspace(List<KeyspaceChain> sources) {
-    if (sources.size() > 1 && !sources.stream().allMatch(source -> source.manifest().isSalvage())) {
-      throw CommandFailedException.usage(
-          "only salvaged disks are restored together", "Name one backup: it has all keys.");
-    }
-    if (sources.stream().map(source -> source.manifest().cluster()).distinct().count() > 1) {
-      throw CommandFailedException.usage(
-          "these backups are of different clusters", "Restore them one by one, with --as.");
-    }
-    Map<Long, List<String>> byKeyspace =
-        sources.stream()
-            .collect(
-                Collectors.groupingBy(
-                    source -> Long.valueOf(source.contents().keyspace().id()),
-                    TreeMap::new,
-                    Collectors.mapping(source -> source.manifest().id(), Collectors.toList())));
-    if (byKeyspace.size() > 1) {
-      throw CommandFailedException.usage(
-          "the keyspace was replaced, and only some of these disks have the new one",
-          "Name the backups of one keyspace. By its id, the oldest first: " + byKeyspace);
-    }
+    parts.forEach(part -> coverage.claim(part.shard().range()));
+    return new RestorePlan(keyspace, sources, parts, coverage.gaps(), Optional.empty());
   }
 
   RestorePlan with(CutKeyspace otherSettings) {
@@ -125,9 +85,13 @@ record RestorePlan(
       keys.get().read(sink);
       return;
     }
+    var transactions = new SalvagedTransactions(this);
     for (KeyspaceChain source : needed()) {
-      Predicate<BackupRow> isTaken = rowsOf(source);
+      Predicate<BackupRow> isTaken = rowsOf(source).and(row -> !transactions.replaces(row));
       source.read(rows -> sink.accept(rows.stream().filter(isTaken).toList()));
+    }
+    for (BackupRow row : transactions.committedRows()) {
+      sink.accept(List.of(row));
     }
   }
 
@@ -202,10 +166,7 @@ record RestorePlan(
   }
 
   private List<String> describeParts() {
-    return parts.stream()
-        .filter(part -> part.source().manifest().isSalvage())
-        .map(part -> part.source().manifest().id() + ": " + describe(part.shard()))
-        .toList();
+    return parts.stream().map(Part::describe).toList();
   }
 
   static String describe(CutShard shard) {

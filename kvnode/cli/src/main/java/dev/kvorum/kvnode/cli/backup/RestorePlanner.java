@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.cli.backup;
 
 import dev.kvorum.client.admin.RestoreInfo;
 import dev.kvorum.kvnode.backup.Cut;
+import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import java.io.IOException;
@@ -30,8 +31,13 @@ record RestorePlanner(
   /**
    * @param ids none if there is a time
    * @param keyspace empty for all
+   * @param preferred the salvaged disks that win where the disks prove no order, the first first
    */
-  record Choice(List<String> ids, Optional<String> before, Optional<String> keyspace) {}
+  record Choice(
+      List<String> ids,
+      Optional<String> before,
+      Optional<String> keyspace,
+      List<String> preferred) {}
 
   /**
    * @param ownCluster gives the id of the cluster that is being restored
@@ -76,7 +82,9 @@ record RestorePlanner(
                 .formatted(catalog.url(), id));
       }
     }
-    return keyspaceNames(backups);
+    return backups.size() > 1
+        ? new SalvagedKeyspaces(backups, _ -> {}).names()
+        : backups.stream().flatMap(backup -> backup.manifest().keyspaceNames().stream()).toList();
   }
 
   private boolean isAll() {
@@ -106,31 +114,15 @@ record RestorePlanner(
         err.println(
             "keyspace %s: %s".formatted(chain.keyspace(), chain.links().getFirst().describe()));
       }
-      plans.add(RestorePlan.of(List.of(chain.hasIncrements() ? chain.checked(err) : chain)));
+      plans.add(RestorePlan.ofCut(chain.hasIncrements() ? chain.checked(err) : chain));
     }
-    addLeftOut(List.of(points.chosen()), plans, missing);
-    missing.forEach(leftOut);
-    return plans;
-  }
-
-  /** Adds the keyspaces that the backups have left out themselves, and that no plan has. */
-  private void addLeftOut(
-      List<RestorePoint> backups, List<RestorePlan> plans, Map<String, String> missing) {
-    if (!isAll()) {
-      return;
-    }
-    for (RestorePoint backup : backups) {
-      for (Cut.LeftOut each : backup.manifest().leftOut()) {
-        String why = "%s lacks it (%s)".formatted(backup.name().describe(), each.reason());
-        if (plans.stream().noneMatch(plan -> plan.keyspace().name().equals(each.name()))) {
-          missing.putIfAbsent(each.name(), why);
-        } else if (backup.manifest().isSalvage() && each.reason().equals("leaderless")) {
-          warn.accept(
-              "backup %s lacks keyspace %s, as an earlier kv has made it: salvage its disk again"
-                  .formatted(backup.id(), each.name()));
-        }
+    for (Cut.LeftOut each : points.chosen().manifest().leftOut()) {
+      if (isAll() && plans.stream().noneMatch(plan -> plan.keyspace().name().equals(each.name()))) {
+        missing.putIfAbsent(each.name(), points.chosen().whyItLacks(each));
       }
     }
+    missing.forEach(leftOut);
+    return plans;
   }
 
   private List<RestorePlan> ofDisks(List<RestorePoint> backups, BiConsumer<String, String> leftOut)
@@ -154,26 +146,32 @@ record RestorePlanner(
             "Name all in its place: " + String.join(" ", ids));
       }
     }
+    var disks = new SalvagedKeyspaces(backups, warn);
+    for (String id : choice.preferred()) {
+      if (backups.stream().noneMatch(backup -> backup.id().equals(id))) {
+        throw CommandFailedException.usage(
+            "--prefer names %s, which is not restored".formatted(id),
+            "It takes " + String.join(", ", choice.ids()) + ".");
+      }
+    }
+    var copies = new DiskChoice(choice.preferred());
     List<RestorePlan> plans = new ArrayList<>();
-    for (String name : choice.keyspace().map(List::of).orElseGet(() -> keyspaceNames(backups))) {
-      plans.add(plan(name, backups));
+    for (String name : choice.keyspace().map(List::of).orElseGet(disks::names)) {
+      plans.add(plan(name, disks.sourcesOf(name), copies));
+    }
+    copies.report(warn, err);
+    for (RestorePlan plan : plans) {
+      checkComplete(plan);
+      new SalvagedTransactions(plan).report(warn, err);
     }
     for (SalvagedKeys keys :
         plans.stream().flatMap(plan -> plan.salvagedKeys().stream()).toList()) {
       keys.check(warn, err);
     }
-    Map<String, String> missing = new TreeMap<>();
-    addLeftOut(backups, plans, missing);
-    missing.forEach(leftOut);
+    if (isAll()) {
+      disks.leftOut().forEach(leftOut);
+    }
     return plans;
-  }
-
-  private static List<String> keyspaceNames(List<RestorePoint> backups) {
-    return backups.stream()
-        .flatMap(backup -> backup.manifest().keyspaceNames().stream())
-        .distinct()
-        .sorted()
-        .toList();
   }
 
   private RestorePoint open(RestorePoint point) throws DamagedBackupException {
@@ -189,16 +187,22 @@ record RestorePlanner(
     return point;
   }
 
-  private RestorePlan plan(String name, List<RestorePoint> backups) throws DamagedBackupException {
-    List<KeyspaceChain> sources = new ArrayList<>();
-    for (RestorePoint backup : backups) {
-      if (!isAll() || backup.has(name)) { // a salvaged disk may have had no replica of it
-        sources.add(catalog.chain(backup, name));
-      }
-    }
-    RestorePlan ofSources = RestorePlan.of(sources);
-    ofSources.describeSalvage().forEach(err::println);
-    RestorePlan plan = ofSources.withNewerBackup(newerBackup(ofSources));
+  /**
+   * @param sources the disk with the newest settings comes first
+   */
+  private RestorePlan plan(String name, List<KeyspaceChain> sources, DiskChoice copies) {
+    CutKeyspace keyspace = sources.getFirst().contents().keyspace().named(name);
+    List<RestorePlan.Part> parts =
+        keyspace.isLeaderless()
+            ? sources.stream().flatMap(source -> RestorePlan.partsOf(source).stream()).toList()
+            : copies.partsOf(name, sources);
+    RestorePlan plan = RestorePlan.of(keyspace, sources, parts);
+    plan.describeSalvage().forEach(err::println);
+    return plan.withNewerBackup(newerBackup(plan));
+  }
+
+  private void checkComplete(RestorePlan plan) {
+    String name = plan.keyspace().name();
     plan.newerBackup().ifPresent(newer -> reportNewerBackup(plan, newer));
     if (!plan.gaps().isEmpty() && gapExitCode.isPresent()) {
       throw new CommandFailedException(
@@ -210,7 +214,6 @@ record RestorePlanner(
       warn.accept(
           "keyspace %s lacks shards: no backup has %s".formatted(name, plan.describeGaps()));
     }
-    return plan;
   }
 
   /**
@@ -219,9 +222,6 @@ record RestorePlanner(
    */
   private Optional<Manifest> newerBackup(RestorePlan plan) {
     Manifest first = plan.sources().getFirst().manifest();
-    if (!first.isSalvage()) {
-      return Optional.empty();
-    }
     String name = plan.keyspace().name();
     return catalog
         .search(

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -98,6 +99,10 @@ record RestorePoint(
 
   boolean has(String keyspace) {
     return matches(manifest -> manifest.keyspaceNames().contains(keyspace));
+  }
+
+  String whyItLacks(Cut.LeftOut keyspace) {
+    return "%s lacks it (%s)".formatted(name().describe(), keyspace.reason());
   }
 
   String describe() {

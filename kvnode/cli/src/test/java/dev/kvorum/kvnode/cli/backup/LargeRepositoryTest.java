@@ -136,7 +136,8 @@ class LargeRepositoryTest {
             List.of(contents),
             List.of(),
             true,
-            Map.of("default", "0"));
+            Map.of("default", "0"),
+            Manifest.Disk.NONE);
     String sha256 = folder.write(BackupFolder.MANIFEST, manifest.encode()).sha256();
     target.put(
         name.path(BackupFolder.VERIFIED),

@@ -411,8 +411,8 @@ final class RepositoryHistory implements AutoCloseable {
     var err = new PrintStream(said, true, UTF_8);
     var choice =
         text.contains(":")
-            ? new RestorePlanner.Choice(List.of(), Optional.of(text), keyspace)
-            : new RestorePlanner.Choice(List.of(text), Optional.empty(), keyspace);
+            ? new RestorePlanner.Choice(List.of(), Optional.of(text), keyspace, List.of())
+            : new RestorePlanner.Choice(List.of(text), Optional.empty(), keyspace, List.of());
     Set<String> values = new HashSet<>();
     try {
       var planner =

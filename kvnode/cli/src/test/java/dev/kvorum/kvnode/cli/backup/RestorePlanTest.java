@@ -7,16 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** Each hash is restored from the salvaged disk that has its newest keys. */
+/** The choice among salvages of 0.7.0 and earlier, which don't record what was committed. */
 class RestorePlanTest {
 
   private static final long HALF = HashRange.END / 2;
@@ -56,26 +58,62 @@ class RestorePlanTest {
   void hashesThatNoDiskHasAreNamed() {
     assertEquals(
         "the hashes 80000000-ffffffff, about 50.0 % of the keys",
-        RestorePlan.of(List.of(disk("a", shard(1, 0, HALF, 2, 90)))).describeGaps());
+        plan(disk("a", shard(1, 0, HALF, 2, 90))).describeGaps());
+  }
+
+  /** The dead leader's disk shows that shard 1 has got the upper hashes later. */
+  @Test
+  void uncommittedVersionsLoseIfAnotherShardAndTheTimeAgree() {
+    assertEquals(
+        List.of("b: 1 from 0"),
+        parts(
+            disk("a", shard(1, 0, HALF, 2, 10), withVersion(290, shard(2, HALF, END, 2, 90))),
+            disk("b", shard(1, 0, END, 2, 91))));
   }
 
   @Test
-  void disksFromBeforeAndAfterAReplacementAreToldApart() {
+  void whereTheHintsDisagreeTheUserChooses() {
+    KeyspaceChain parent = disk("a", withVersion(290, shard(1, 0, END, 2, 90)));
+    KeyspaceChain child = disk("b", shard(5, HALF, END, 1, 95));
+    var refusal = assertThrows(CommandFailedException.class, () -> plan(parent, child));
+    assertEquals(ExitCode.REFUSED, refusal.exitCode());
+    assertTrue(refusal.advice().contains("--prefer=a or --prefer=b"), refusal.advice());
+    assertEquals(List.of("a: 1 from 0"), describe(plan(List.of("a"), parent, child)));
+    assertEquals(
+        List.of("a: 1 from 0", "b: 5 from " + HALF), describe(plan(List.of("b"), parent, child)));
+  }
+
+  @Test
+  void aChoiceChangesNothingWhereTheOrderIsProven() {
+    KeyspaceChain older = disk("a", shard(1, 0, END, 2, 90));
+    KeyspaceChain newer = disk("b", shard(1, 0, END, 2, 91));
+    assertEquals(List.of("b: 1 from 0"), describe(plan(List.of("a"), older, newer)));
+  }
+
+  @Test
+  void ofTwoKeyspacesWithOneNameThatWithTheHigherVersionsCounts() {
+    RestorePlan plan =
+        plan(disk("a", "10", shard(7, 0, END, 2, 90)), disk("b", "9", shard(1, 0, END, 2, 900)));
+    assertEquals(List.of("b"), plan.ids());
+  }
+
+  @Test
+  void aDiskWithoutShardsDoesNotTellWhetherItsKeyspaceIsTheLast() {
     CutShard whole = shard(1, 0, END, 2, 90);
-    var disks = List.of(disk("a", "10", whole), disk("b", "9", whole), disk("c", "10", whole));
-    var refusal = assertThrows(CommandFailedException.class, () -> RestorePlan.of(disks));
-    assertTrue(refusal.advice().endsWith("the oldest first: {9=[b], 10=[a, c]}"), refusal.advice());
+    var refusal =
+        assertThrows(
+            CommandFailedException.class, () -> plan(disk("a", "10"), disk("b", "9", whole)));
+    assertTrue(refusal.advice().endsWith("the oldest first: {9=[b], 10=[a]}"), refusal.advice());
   }
 
   @Test
   void eachRowIsTakenFromOneDisk() {
     RestorePlan plan =
-        RestorePlan.of(
-            List.of(disk("a", shard(1, 0, END, 2, 90)), disk("b", shard(5, HALF, END, 1, 95))));
+        plan(disk("a", shard(1, 0, END, 2, 90)), disk("b", shard(5, HALF, END, 1, 95)));
     for (BackupRow row : FixedCut.randomRows(20)) {
       boolean isUpper = PartitionKey.hash(row.key()) < 0;
       assertEquals(
-          List.of(!isUpper, isUpper),
+          List.of(isUpper, !isUpper),
           plan.sources().stream().map(source -> plan.rowsOf(source).test(row)).toList());
     }
   }
@@ -83,7 +121,7 @@ class RestorePlanTest {
   @Test
   void theNodeIsToldOfAFutureDateUnlessTheUserCallsItWrong() {
     long tomorrow = System.currentTimeMillis() + 86_400_000;
-    RestorePlan plan = RestorePlan.of(List.of(disk("a", "0", tomorrow, shard(1, 0, END, 2, 90))));
+    RestorePlan plan = plan(disk("a", "0", tomorrow, shard(1, 0, END, 2, 90)));
     assertEquals(tomorrow, sentDate(plan));
     assertTrue(sentDate(plan, "--wrong-date") < System.currentTimeMillis());
   }
@@ -95,9 +133,22 @@ class RestorePlanTest {
         .atMillis();
   }
 
-  /** Its last version is its index. */
+  /** Its last version and the time of its last write are its index. */
   private static CutShard shard(long id, long from, long to, long term, long index) {
-    return new CutShard(Long.toString(id), "7", from, to, term, index, index, 0, 0);
+    return new CutShard(Long.toString(id), "7", from, to, term, index, index, index, 0);
+  }
+
+  private static CutShard withVersion(long version, CutShard of) {
+    return new CutShard(
+        of.id(),
+        of.node(),
+        of.from(),
+        of.to(),
+        of.term(),
+        of.index(),
+        version,
+        of.stampMillis(),
+        0);
   }
 
   private static KeyspaceChain disk(String id, CutShard... shards) {
@@ -130,13 +181,32 @@ class RestorePlanTest {
             List.of(contents),
             List.of(),
             true,
-            Map.of());
-    var point = new RestorePoint(null, null, "", false, Optional.of(manifest), Optional.empty());
+            Map.of(),
+            Manifest.Disk.NONE);
+    var folder =
+        new BackupFolder(null, Optional.empty(), BackupName.of(FixedCut.CLUSTER, 0).withId(id));
+    var point = new RestorePoint(folder, null, "", false, Optional.of(manifest), Optional.empty());
     return new KeyspaceChain("default", List.of(point), contents.rows());
   }
 
   private static List<String> parts(KeyspaceChain... disks) {
-    RestorePlan plan = RestorePlan.of(List.of(disks));
+    return describe(plan(disks));
+  }
+
+  private static RestorePlan plan(KeyspaceChain... disks) {
+    return plan(List.of(), disks);
+  }
+
+  private static RestorePlan plan(List<String> preferred, KeyspaceChain... disks) {
+    List<RestorePoint> points = Stream.of(disks).map(disk -> disk.links().getFirst()).toList();
+    List<KeyspaceChain> sources = new SalvagedKeyspaces(points, _ -> {}).sourcesOf("default");
+    var choice = new DiskChoice(preferred);
+    List<RestorePlan.Part> parts = choice.partsOf("default", sources);
+    choice.report(_ -> {}, FixedCut.SILENT);
+    return RestorePlan.of(sources.getFirst().contents().keyspace(), sources, parts);
+  }
+
+  private static List<String> describe(RestorePlan plan) {
     assertEquals(List.of(), plan.gaps());
     return plan.parts().stream()
         .map(

@@ -224,7 +224,8 @@ class RetentionTest {
             contents,
             List.of(),
             asked == Asked.ALL,
-            Map.of());
+            Map.of(),
+            Manifest.Disk.NONE);
     String sha256 = folder.write(BackupFolder.MANIFEST, manifest.encode()).sha256();
     folder.markVerified(sha256, "1");
     return manifest;

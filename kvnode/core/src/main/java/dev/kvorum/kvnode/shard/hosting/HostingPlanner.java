@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -37,7 +38,15 @@ final class HostingPlanner {
     Optional<Long> keyspaceOfDependent(long replica);
 
     Collection<Long> pendingChildIds();
+
+    /** The replicas that the splits of the open ones have planned for this node. */
+    List<Child> children();
   }
+
+  /**
+   * @param keyspace its id
+   */
+  record Child(long replica, long shard, long keyspace) {}
 
   enum Action {
     DELETE_FILES,
@@ -55,6 +64,7 @@ final class HostingPlanner {
   private final ClusterState map;
   private final HostedReplicas replicas;
   private final Lineage lineage;
+  private final HostingScope scope;
 
   /** Then the node sets its data aside, which may have the last copy of a fenced shard. */
   private final boolean isGivenUp;
@@ -65,7 +75,9 @@ final class HostingPlanner {
   /** One that isn't here yet is opened only if a split makes it. */
   private final Set<Long> survivors = new HashSet<>();
 
-  HostingPlanner(long self, ClusterState map, HostedReplicas replicas, Lineage lineage) {
+  HostingPlanner(
+      long self, ClusterState map, HostedReplicas replicas, Lineage lineage, HostingScope scope) {
+    this.scope = scope;
     this.map = map;
     this.replicas = replicas;
     this.lineage = lineage;
@@ -81,6 +93,32 @@ final class HostingPlanner {
       if (replicas.find(id).isPresent() || lineage.pendingChildIds().contains(id)) {
         placed.put(id, survivor.descriptor(map));
       }
+    }
+    if (scope == HostingScope.DISK) {
+      placeAllOnDisk();
+    }
+  }
+
+  private void placeAllOnDisk() {
+    for (HostedReplica hosted : replicas.all()) {
+      map.shard(hosted.shard())
+          .flatMap(shard -> map.keyspace(shard.keyspace()))
+          .ifPresent(keyspace -> placeBesideMap(hosted.id(), hosted.shard(), keyspace));
+    }
+    for (Child child : lineage.children()) {
+      long id = child.replica();
+      if (replicas.find(id).isPresent() || lineage.pendingChildIds().contains(id)) {
+        map.keyspace(child.keyspace())
+            .ifPresent(keyspace -> placeBesideMap(id, child.shard(), keyspace));
+      }
+    }
+  }
+
+  /** Not if the map has put another replica in its place, as it does with a damaged one. */
+  private void placeBesideMap(long replica, long shard, Keyspace keyspace) {
+    if (!keyspace.isLeaderless()
+        && placed.values().stream().noneMatch(each -> each.id() == shard)) {
+      placed.put(replica, ShardDescriptor.retired(shard, keyspace.name()));
     }
   }
 
@@ -167,7 +205,10 @@ final class HostingPlanner {
 
   private Step unlessNeeded(Action action, long replica, Set<Step> tried) {
     var keep = new Step(Action.KEEP, replica);
-    return tried.contains(keep) || lineage.isNeeded(replica) ? keep : new Step(action, replica);
+    boolean isSalvaged = scope == HostingScope.DISK && action == Action.REMOVE;
+    return isSalvaged || tried.contains(keep) || lineage.isNeeded(replica)
+        ? keep
+        : new Step(action, replica);
   }
 
   private boolean isDropped(long replica) {

@@ -17,6 +17,7 @@ import dev.kvorum.kvnode.shard.hosting.ReplicaOpener.Origin;
 import dev.kvorum.kvnode.shard.machine.ChildOrigin;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -254,6 +255,23 @@ final class LocalLineage implements HostingPlanner.Lineage {
   @Override
   public Collection<Long> pendingChildIds() {
     return ancestries.keySet().stream().filter(id -> ancestry(id).split().isPresent()).toList();
+  }
+
+  @Override
+  public List<HostingPlanner.Child> children() {
+    List<HostingPlanner.Child> children = new ArrayList<>();
+    for (LocalReplica parent : byReplica.values()) {
+      for (ChildOrigin origin : parent.state().map(ShardState::children).orElse(List.of())) {
+        origin
+            .child()
+            .replicaOn(self)
+            .ifPresent(
+                id ->
+                    children.add(
+                        new HostingPlanner.Child(id, origin.child().id(), parent.keyspace())));
+      }
+    }
+    return children;
   }
 
   /**

@@ -87,6 +87,10 @@ public final class LocalReplicas {
     /** Deletes the files of all other replicas. */
     void deleteAllFilesExcept(Set<Long> replicas);
 
+    default HostingScope scope() {
+      return HostingScope.MAP;
+    }
+
     /** As {@link #wrap}, for a replica of a leaderless shard. */
     default StateMachine wrapLeaderless(long replica, StateMachine machine) {
       return machine;
@@ -314,7 +318,7 @@ public final class LocalReplicas {
   }
 
   private HostingPlanner planner(ClusterState state) {
-    return new HostingPlanner(self, state, replicas, lineage);
+    return new HostingPlanner(self, state, replicas, lineage, storage.scope());
   }
 
   private void execute(Step step, ClusterState state, HostingPlanner planner) {

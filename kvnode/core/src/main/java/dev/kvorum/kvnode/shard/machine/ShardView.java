@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /**
  * The state and the keys of a shard at one index of its log, for a backup or a snapshot. It pins
@@ -95,14 +94,28 @@ public final class ShardView implements AutoCloseable {
     return committed.isPresent();
   }
 
-  /** The keys that some attempts are to write. */
-  public List<byte[]> writtenKeys(Predicate<AttemptId> attempts) {
-    return locks.stream()
-        .filter(each -> attempts.test(each.attempt()))
-        .flatMap(each -> each.keys().stream())
-        .filter(LockedKey::isWrite)
-        .map(LockedKey::key)
-        .toList();
+  /** The tickets of all attempts that this shard has decided. */
+  public Map<AttemptId, Tickets> decisions() {
+    return decisionsOf(List.copyOf(decisions.keySet()));
+  }
+
+  /** A key as it will be if the attempt that has locked it commits. */
+  public record PreparedRow(PartitionLocks lock, BackupRow row) {}
+
+  public List<PreparedRow> preparedRows(Selection selection) {
+    List<PreparedRow> rows = new ArrayList<>();
+    for (PartitionLocks lock : locks) {
+      if (selection.hashes().contains(lock.hash())) {
+        var commit = new Tickets(new int[] {lock.hash()}, new long[] {lock.ticket()});
+        View after =
+            CommittedView.of(
+                view, List.of(lock), Map.of(lock.attempt(), commit), counters.stampMillis());
+        lock.keys().stream()
+            .filter(LockedKey::isWrite)
+            .forEach(key -> rows.add(new PreparedRow(lock, rowIn(after, key.key(), selection))));
+      }
+    }
+    return rows;
   }
 
   /** One page of a range, as a scan of the shard would have read it at the view's moment. */
@@ -183,12 +196,15 @@ public final class ShardView implements AutoCloseable {
   public Optional<Rows> readChanges(
       Selection selection, List<WatchPosition> after, byte[] from, int bytesMax) {
     return IncrementRows.after(
-            after, committed.orElseThrow(), state, key -> changedRow(key, selection))
+            after,
+            committed.orElseThrow(),
+            state,
+            key -> rowIn(committed.orElseThrow(), key, selection))
         .map(changed -> changed.read(from, bytesMax));
   }
 
-  private BackupRow changedRow(byte[] key, Selection selection) {
-    Optional<byte[]> stored = committed.orElseThrow().get(EngineKeys.data(key));
+  private BackupRow rowIn(View rows, byte[] key, Selection selection) {
+    Optional<byte[]> stored = rows.get(EngineKeys.data(key));
     return stored
         .flatMap(bytes -> row(key, StoredValue.decode(bytes), selection))
         .orElse(BackupRow.deletion(key));

@@ -93,10 +93,12 @@ class HostingPlannerTest {
     for (int i = 0; i < ids.size(); i++) {
       replicas.addIfAbsent(ids.get(i), Math.min(i, 1), phase(phases.split(" +")[i]));
     }
-    return new HostingPlanner(1, map, replicas, new Needs(needed, List.of()));
+    return new HostingPlanner(
+        1, map, replicas, new Needs(needed, List.of(), List.of()), HostingScope.MAP);
   }
 
-  private record Needs(boolean all, Collection<Long> pendingChildIds)
+  private record Needs(
+      boolean all, Collection<Long> pendingChildIds, List<HostingPlanner.Child> children)
       implements HostingPlanner.Lineage {
     @Override
     public boolean isNeeded(long replica) {

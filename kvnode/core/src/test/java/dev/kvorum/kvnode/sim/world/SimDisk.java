@@ -154,6 +154,16 @@ public final class SimDisk implements Disk {
     names.get(path).cut((int) size);
   }
 
+  void takeFiles(SimDisk other, Predicate<String> paths) {
+    other.names.keySet().stream()
+        .filter(paths)
+        .forEach(path -> names.put(path, other.names.get(path).copy()));
+  }
+
+  List<String> paths() {
+    return List.copyOf(names.keySet());
+  }
+
   /** A copy of a file's content. */
   public byte[] bytes(String path) {
     return names.get(path).bytes();

@@ -1,0 +1,21 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** The user's choice among salvaged disks, for {@link DiskChoice}. */
+final class PreferOption {
+
+  @Option(
+      names = "--prefer",
+      paramLabel = "ID",
+      split = ",",
+      description =
+          "The salvaged disk that wins where the disks contradict each other. Of several, the first counts first.")
+  private List<String> ids = new ArrayList<>();
+
+  List<String> ids() {
+    return ids;
+  }
+}

@@ -1,4 +1,5 @@
 import asyncio
+import gc
 import itertools
 import threading
 import time
@@ -179,6 +180,27 @@ def test_a_cancelled_task_releases_the_lock_that_it_was_taking(start_node):
     with pytest.raises(asyncio.CancelledError):
         asyncio.run(main())
     assert [request["method"] for request in node.requests] == ["PUT", "DELETE"]
+
+
+def test_a_cancelled_wait_for_a_lock_reports_no_error_when_its_request_fails(start_node):
+    cancelled = threading.Event()
+    node = start_node(lambda: cancelled.wait() and answer("403 forbidden"))
+    reported: list[object] = []
+
+    async def main() -> None:
+        asyncio.get_running_loop().set_exception_handler(lambda _, context: reported.append(context))
+        async with kvorum.AsyncClient(node.config) as client:
+            task = asyncio.create_task(client.keyspace().lock("a", ttl=600).__aenter__())
+            while not node.requests:
+                await asyncio.sleep(0.01)
+            task.cancel()
+            cancelled.set()
+            await task
+
+    with pytest.raises(asyncio.CancelledError):
+        asyncio.run(main())
+    gc.collect()  # asyncio reports an exception that nobody has retrieved when it frees the task
+    assert reported == []
 
 
 @pytest.mark.parametrize("steps", range(4))

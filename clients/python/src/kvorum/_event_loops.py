@@ -55,13 +55,15 @@ class _Asyncio(_EventLoop):
         self.tasks.add(weakref.ref(asyncio.create_task(work()), self.tasks.discard))
 
     async def shield[T](self, work: Work[T]) -> T:
+        """Avoids `asyncio.shield`, which logs an error if the work fails after a cancellation."""
         task = asyncio.create_task(work())
         try:
-            return await asyncio.shield(task)
+            await asyncio.wait([task])
         except asyncio.CancelledError:
             with anyio.CancelScope(shield=True):
                 await asyncio.gather(task, return_exceptions=True)
             raise
+        return task.result()
 
     async def wait_for_socket(self, sock: socket.socket, seconds: float, *, to_write: bool) -> bool:
         """Waits for a signal, as the time limits of anyio may swallow a cancellation."""

@@ -61,6 +61,7 @@ own_option() {
   case $1 in
     --cluster) check_name "$1" "$2"; cluster=$2 ;;
     --pod) check_name "$1" "$2"; pod=$2 ;;
+    --kuberc) export KUBERC=$2 ;; # kubectl refuses the option once the plugin has switched the file off
     -n) kubectl+=("--namespace=$2") ;;
     -s) kubectl+=("--server=$2") ;;
     *) kubectl+=("$1=$2") ;;

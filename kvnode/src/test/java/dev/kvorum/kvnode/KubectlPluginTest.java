@@ -79,6 +79,26 @@ class KubectlPluginTest {
   }
 
   @Test
+  void noCallOfKubectlReadsAKuberc() throws Exception {
+    Files.writeString(home.resolve("rc"), "defaults: []");
+    for (String verb : List.of("report -o -", "backup list --claim c --kuberc rc", "get k")) {
+      assertEquals(0, run(verb.split(" ")).code());
+    }
+    assertEquals(List.of("off"), noted("kubercs").lines().distinct().toList());
+    assertFalse(noted("calls").contains("--kuberc"));
+  }
+
+  @Test
+  void aKubercStillForbidsProgramsThatFetchCredentials() throws Exception {
+    Path kuberc = Files.createDirectory(home.resolve(".kube")).resolve("kuberc");
+    Files.writeString(kuberc, "credentialPluginPolicy: DenyAll");
+    assertFails(3, "not allowed", "get", "k");
+    assertEquals(1, noted("calls").lines().count());
+    Files.writeString(home.resolve("rc"), "credentialPluginPolicy: AllowAll");
+    assertEquals(0, run("get", "k", "--kuberc=rc").code());
+  }
+
+  @Test
   void valuesAndKeysMayLookLikeOptionsOfKubectl() throws Exception {
     for (String line :
         List.of("scan --prefix --as", "put -- --token -A", "add k -5", "put k -secret")) {
@@ -472,7 +492,9 @@ class KubectlPluginTest {
     List<String> line = new ArrayList<>(List.of(stub.resolve("link").toString()));
     line.addAll(List.of(words));
     var builder = new ProcessBuilder(line).directory(home.toFile());
+    builder.environment().remove("KUBERC");
     builder.environment().putAll(environment);
+    builder.environment().put("HOME", home.toString());
     builder.environment().put("PATH", STUBS + ":" + System.getenv("PATH"));
     builder.environment().put("STUB", stub.toString());
     builder.environment().put("TMPDIR", stub.resolve("tmp").toString());

@@ -50,6 +50,7 @@ record SalvageRun(int code, String output, List<Call> calls) {
       var builder = new ProcessBuilder(new ArrayList<>(List.of(PLUGIN.toString(), "salvage")));
       builder.command().addAll(options);
       builder.environment().put("BASH_ENV", STAND_IN.toString());
+      builder.environment().put("KUBERC", laptop.resolve("kuberc").toString());
       builder.environment().put("PORT", String.valueOf(server.getLocalPort()));
       builder.environment().put("TMPDIR", laptop.toString());
       builder.redirectInput(Files.writeString(laptop.resolve("typed"), typed).toFile());

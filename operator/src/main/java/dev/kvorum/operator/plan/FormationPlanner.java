@@ -110,12 +110,10 @@ final class FormationPlanner {
             each ->
                 new Step.Refuse(
                     Reason.RECORD_LOST,
-                    "%s has data of cluster %s, whose bootstrap record is lost: restore ConfigMap %s-bootstrap, or recreate it by docs/operate/troubleshooting.md#the-bootstrap-record-is-lost. Only if the data isn't needed, kubectl delete kv %s, then kubectl delete pvc -l kvorum.dev/cluster=%s, and apply it again"
+                    "%s has data of cluster %s, whose bootstrap record is lost: restore ConfigMap %s-bootstrap, or recreate it by docs/operate/troubleshooting.md#the-bootstrap-record-is-lost. Keep the claims, even if they are new: a StorageClass may give a new claim the folder of a retained volume, and erase that folder with the claim. The page also says how to begin without the data"
                         .formatted(
                             desiredState.node(each.getKey()),
                             each.getValue().nodeStatus().orElseThrow().clusterId().orElseThrow(),
-                            desiredState.name(),
-                            desiredState.name(),
                             desiredState.name())));
   }
 

@@ -77,6 +77,15 @@ class InitialStartTest {
     assertEquals(Reason.RECORD_LOST, refuses(plannerFixture.next(desired(3))));
   }
 
+  /** The claims of a salvage's new cluster may have got the folders of the retained volumes. */
+  @Test
+  void dataWithoutARecordGetsNoCommandThatDeletesIt() {
+    PlannerFixture plannerFixture = empty(3);
+    plannerFixture.pods.put(1, pod("a", "n1"));
+    String advice = plannerFixture.next(desired(3)).because();
+    assertTrue(advice.contains("Keep the claims") && !advice.contains("kubectl delete"), advice);
+  }
+
   @Test
   void eachVolumeWithoutARecordGetsANodeThatLooksAtIt() {
     PlannerFixture plannerFixture = new PlannerFixture();

@@ -209,6 +209,11 @@ class BackupProcessTest {
       assertFails(cluster, 3, "can't be salvaged", salvage(link, "--skip-empty"));
       Files.delete(link);
       Path data = cluster.data(0);
+      Path id = folder.resolve("id");
+      kv(cluster, salvage(blank, "--skip-empty", "--id-file=" + id));
+      assertEquals("empty", Files.readString(id));
+      String printed = kv(cluster, salvage(data, "--skip-empty", "--id-file=" + id));
+      assertTrue(printed.startsWith("backup " + Files.readString(id) + " is verified"), printed);
       try (var maps = Files.newDirectoryStream(data, "map*.json")) {
         for (Path map : maps) {
           Files.delete(map);

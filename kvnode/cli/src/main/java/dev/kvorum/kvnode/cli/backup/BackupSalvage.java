@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutSource;
 import dev.kvorum.kvnode.backup.EmptyDiskException;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.FileArguments;
 import dev.kvorum.kvnode.cli.shell.FolderArguments;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.NodeProgram;
@@ -16,6 +17,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -57,6 +59,12 @@ final class BackupSalvage implements Callable<Integer> {
       description =
           "Succeed without a backup if DIR is missing or empty, or its node has never joined a cluster.")
   private boolean skipsEmpty;
+
+  @Option(
+      names = "--id-file",
+      paramLabel = "FILE",
+      description = "For scripts: write the backup's id to FILE, or \"empty\" for a skipped disk.")
+  private @Nullable String idFile;
 
   @Mixin private BackupLocation.To location;
   @Mixin private Output output;
@@ -110,6 +118,7 @@ final class BackupSalvage implements Callable<Integer> {
           "keyspace %s is leaderless: this disk may lack writes and deletions of any time, so salvage all disks"
               .formatted(name));
     }
+    writeId(manifest.id());
     BackupSummary.printVerified(
         manifest, BackupSummary.verifiedJson(manifest), output, commandEnvironment);
   }
@@ -123,7 +132,14 @@ final class BackupSalvage implements Callable<Integer> {
     }
   }
 
-  private void printEmpty(String why) {
+  private void writeId(String id) throws IOException {
+    if (idFile != null) {
+      Files.writeString(FileArguments.path(idFile, commandEnvironment.environment()), id);
+    }
+  }
+
+  private void printEmpty(String why) throws IOException {
+    writeId("empty");
     ObjectNode result = Manifest.JSON.createObjectNode().put("state", "empty");
     TerminationMessage.write(commandEnvironment, result);
     commandEnvironment.out().println(output.isJson() ? result : data + " is empty: " + why);

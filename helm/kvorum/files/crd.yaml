@@ -1073,11 +1073,21 @@ spec:
                         type: "boolean"
                       otherBackups:
                         description: "The ids of the other volumes' backups, with\
-                          \ commas. Each shard comes from the volume with the newest\
-                          \ log."
+                          \ commas. Each shard comes from the volume with its newest\
+                          \ copy."
                         maxLength: 512
                         pattern: "^[0-9]{8}T[0-9]{6}Z-[0-9a-f]{4}(, ?[0-9]{8}T[0-9]{6}Z-[0-9a-f]{4})*$"
                         type: "string"
+                      prefer:
+                        description: "The ids of the backups that win where the volumes\
+                          \ can't prove which copy of a shard is newer. A restore\
+                          \ that needs this choice is refused, and names the ids."
+                        items:
+                          maxLength: 32
+                          pattern: "^[0-9]{8}T[0-9]{6}Z-[0-9a-f]{4}$"
+                          type: "string"
+                        maxItems: 32
+                        type: "array"
                     type: "object"
                   target:
                     description: "Where the backup is; without: spec.backup.target."
@@ -1547,6 +1557,12 @@ spec:
                     type:
                       type: "string"
                   type: "object"
+                type: "array"
+              emptyClaims:
+                description: "The claims that have lost their data: their nodes run,\
+                  \ and report an empty disk. Every other claim may have data."
+                items:
+                  type: "string"
                 type: "array"
               initialBackup:
                 description: "The id of the backup that spec.restoreFrom has chosen."

@@ -42,6 +42,9 @@ public record KVClusterStatus(
     @JsonPropertyDescription("Only with spec.backup.") BackupStatus backup,
     @JsonPropertyDescription("The id of the backup that spec.restoreFrom has chosen.")
         String initialBackup,
+    @JsonPropertyDescription(
+            "The claims that have lost their data: their nodes run, and report an empty disk. Every other claim may have data.")
+        List<String> emptyClaims,
     @JsonPropertyDescription("One entry for each node.") List<NodeView> nodes,
     @JsonPropertyDescription("The shards and their replicas.") List<ShardView> shards,
     @JsonPropertyDescription("The current or the last operation.") OperationView operation)

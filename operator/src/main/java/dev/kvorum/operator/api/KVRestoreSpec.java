@@ -125,12 +125,16 @@ public record KVRestoreSpec(
   @JsonIgnoreProperties(ignoreUnknown = true)
   public record Salvage(
       @JsonPropertyDescription(
-              "The ids of the other volumes' backups, with commas. Each shard comes from the volume with the newest log.")
+              "The ids of the other volumes' backups, with commas. Each shard comes from the volume with its newest copy.")
           @Size(max = 512)
           @Pattern("^" + BACKUP_ID + "(, ?" + BACKUP_ID + ")*$")
           String otherBackups,
       @JsonPropertyDescription("Restore the other keys if some shards are on none of the volumes.")
-          Boolean incomplete) {
+          Boolean incomplete,
+      @JsonPropertyDescription(
+              "The ids of the backups that win where the volumes can't prove which copy of a shard is newer. A restore that needs this choice is refused, and names the ids.")
+          @Size(max = 32)
+          List<@Pattern("^" + BACKUP_ID + "$") @Size(max = 32) String> prefer) {
 
     /** The ids of a backup and of the other volumes' backups, sorted. */
     public static List<String> allBackups(String backup, @Nullable Salvage salvage) {

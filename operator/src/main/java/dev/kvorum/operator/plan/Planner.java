@@ -28,6 +28,11 @@ public final class Planner {
     return VolumeGrowth.unmet(desiredState, seen);
   }
 
+  /** The claims that have lost their node's data. A cluster that isn't formed has none. */
+  public static List<String> emptyClaims(DesiredState desiredState, ObservedState seen) {
+    return seen.journal().isEmpty() ? List.of() : PodRepair.emptyClaims(desiredState, seen);
+  }
+
   private static Step withCluster(DesiredState desiredState, ObservedState seen) {
     if (seen.cluster().isEmpty()) {
       return PodRepair.unreachable(desiredState, seen);

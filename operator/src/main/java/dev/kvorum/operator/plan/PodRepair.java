@@ -156,7 +156,7 @@ final class PodRepair {
    * The claims that have lost their node's data. Nodes above the journal's number don't count: they
    * never belonged to the cluster, and only ran to check volumes before it was formed.
    */
-  private static List<String> emptyClaims(DesiredState desiredState, ObservedState seen) {
+  static List<String> emptyClaims(DesiredState desiredState, ObservedState seen) {
     ObservedState.Journal journal = seen.journal().orElseThrow();
     return seen.pods().headMap(journal.nodes()).entrySet().stream()
         .filter(each -> each.getValue().waitsWithEmptyDisk())

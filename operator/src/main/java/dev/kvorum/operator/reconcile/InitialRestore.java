@@ -133,13 +133,15 @@ record InitialRestore(
     return restore.map(found -> follow(found, wanted)).orElseGet(() -> create(wanted));
   }
 
-  private static KVRestoreSpec.@Nullable Salvage salvage(RestoreSource source, String chosen) {
+  static KVRestoreSpec.@Nullable Salvage salvage(RestoreSource source, String chosen) {
     if (source.salvage() == null || !source.backups().contains(chosen)) {
       return null;
     }
     List<String> others = source.backups().stream().filter(id -> !id.equals(chosen)).toList();
     return new KVRestoreSpec.Salvage(
-        others.isEmpty() ? null : String.join(",", others), source.salvage().incomplete());
+        others.isEmpty() ? null : String.join(",", others),
+        source.salvage().incomplete(),
+        source.salvage().prefer());
   }
 
   /** What the choice of the backup depends on. */

@@ -15,6 +15,7 @@ import dev.kvorum.operator.observe.VolumeExpansion;
 import dev.kvorum.operator.plan.DesiredState;
 import dev.kvorum.operator.plan.ObservedState;
 import dev.kvorum.operator.plan.ObservedState.Member;
+import dev.kvorum.operator.plan.Planner;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Instant;
@@ -35,7 +36,7 @@ final class StatusView implements Conditions.Nodes {
   private static final KVClusterStatus NOTHING =
       new KVClusterStatus(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-          null);
+          null, null);
 
   private final KVCluster resource;
   private final DesiredState desiredState;
@@ -86,6 +87,7 @@ final class StatusView implements Conditions.Nodes {
         before.minStorageSize(),
         before.backup(),
         before.initialBackup(),
+        before.emptyClaims(),
         before.nodes(),
         before.shards(),
         before.operation());
@@ -116,6 +118,7 @@ final class StatusView implements Conditions.Nodes {
                 new CopyConditions(
                     cluster, stepOutcome.phase() == StepOutcome.Phase.IDLE, metadata))
         .ifPresent(copies -> conditions.replaceAll(copies::withProgress));
+    List<String> emptyClaims = Planner.emptyClaims(desiredState, seen);
     return new KVClusterStatus(
         resource.getMetadata().getGeneration(),
         Conditions.withReconciling(
@@ -138,6 +141,7 @@ final class StatusView implements Conditions.Nodes {
             .orElse(null),
         backups.status().orElse(null),
         observation.record().flatMap(InitialRestore::backup).orElse(null),
+        emptyClaims.isEmpty() ? null : emptyClaims,
         nodes(),
         shards(),
         operation(stepOutcome, before, receipt, now));

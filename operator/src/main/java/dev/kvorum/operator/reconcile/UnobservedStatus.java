@@ -12,7 +12,8 @@ import java.util.Map;
 
 /**
  * The status of a cluster that the operator can't keep current. It keeps the last observation, but
- * no longer claims that the cluster is ready, or that a number of nodes serve.
+ * no longer claims that the cluster is ready, that a number of nodes serve, or that a claim is
+ * empty.
  */
 final class UnobservedStatus {
 
@@ -55,7 +56,9 @@ final class UnobservedStatus {
   }
 
   private static KVClusterStatus with(ObjectNode status, KVCluster cluster, List<Condition> news) {
-    status.put("nodesReady", "?/" + cluster.getSpec().replicas()).remove("survives");
+    status
+        .put("nodesReady", "?/" + cluster.getSpec().replicas())
+        .remove(List.of("survives", "emptyClaims"));
     List<String> types = news.stream().map(Condition::getType).toList();
     List<Object> conditions = new ArrayList<>(news);
     status

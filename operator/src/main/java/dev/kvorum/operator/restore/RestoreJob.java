@@ -124,6 +124,9 @@ record RestoreJob(KVRestore restore, KVCluster cluster, BackupLocation target) {
     if (spec.salvage() != null && Boolean.TRUE.equals(spec.salvage().incomplete())) {
       arguments.add("--incomplete");
     }
+    if (spec.salvage() != null && spec.salvage().prefer() != null) {
+      spec.salvage().prefer().forEach(id -> arguments.add("--prefer=" + id));
+    }
     return arguments;
   }
 

@@ -289,6 +289,7 @@ class RestoreLiveTest {
     assertRefused(
         "otherBackups",
         () -> LiveRestore.create(cluster, "a", "salvage: {otherBackups: '@/user/token'}"));
+    assertRefused("prefer", () -> LiveRestore.create(cluster, "a", "salvage: {prefer: [latest]}"));
     assertRefused(
         "clusterId",
         () -> LiveRestore.create(cluster, "a", "replace: {keyspaces: [{name: a, id: '1'}]}"));

@@ -1,6 +1,7 @@
 package dev.kvorum.operator.reconcile;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.client.admin.AdminJson;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,6 +45,7 @@ class StatusViewTest {
 
   private String permit = "null";
   private Optional<ConfigMap> record = Optional.empty();
+  private Optional<ObservedState.Journal> journal = Optional.empty();
 
   @BeforeEach
   void oneNodeServes() {
@@ -159,6 +162,22 @@ class StatusViewTest {
     assertEquals("spec.shards", message("Reconciling"));
   }
 
+  /** A salvage skips these claims, so a list that may be outdated is not kept. */
+  @Test
+  void theEmptyClaimsAreListedWhileTheyAreObserved() {
+    journal = Optional.of(new ObservedState.Journal(2, OptionalInt.empty(), Set.of("a", "b")));
+    members.add("{id: b, ordinal: 1, zone: node2, state: member}");
+    var empty = new ObservedState.NodeStatus("c", true, Optional.empty(), OptionalInt.empty(), "");
+    pods.put(
+        1,
+        new ObservedState.Pod(
+            "a", true, false, false, false, Optional.empty(), Optional.of(empty)));
+    degradedAfter(0, 2);
+    assertEquals(List.of("data-kv-1"), cluster.getStatus().emptyClaims());
+    assertNull(UnobservedStatus.ofFailure(cluster, "timeout", CREATED).emptyClaims());
+    assertNull(UnobservedStatus.ofInvalidSpec(cluster, "spec.shards", CREATED).emptyClaims());
+  }
+
   private String reconciling(StepOutcome outcome) {
     observe(0, 2, outcome);
     assertEquals("2 of 2 nodes serve", message("Ready"));
@@ -216,7 +235,7 @@ class StatusViewTest {
     }
     return new Observation(
         new ObservedState(
-            Optional.empty(),
+            journal,
             OptionalInt.of(replicas),
             new TreeMap<>(),
             pods,

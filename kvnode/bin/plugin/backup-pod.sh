@@ -10,7 +10,9 @@ url='' claim='' secret='' ca='' account=''
 encryption='' kms_key='' encrypted_url=''
 
 image='' pull_policy='' requests=cpu=100m,memory=256Mi limits=memory=512Mi
-context='' pull_secrets='' tolerations='' node_selector='' affinity='' variables='' # as JSON
+context='' pull_secrets='' tolerations='' node_selector='' affinity='' # as JSON
+variables='' # items of a list of YAML, each with a comma after it
+owner=''     # USER:GROUP of the files that the pod writes; a part is empty if the platform chooses it
 
 # take_target OPTION: the option is the one that names a bucket.
 take_target() {
@@ -36,9 +38,9 @@ take_pod_options() {
   if take --limits; then check_resources --limits "$value"; limits+=,$value; fi
   if take --run-as || [ -z "$context" ]; then
     case ${value:=65532} in
-      platform) context= ;;
+      platform) context='' owner='' ;;
       0* | *[!0-9]*) fail 2 "--run-as can't be $value" 'It is a number above 0, or "platform".' ;;
-      *) context="runAsUser: $value, runAsGroup: $value, fsGroup: $value, fsGroupChangePolicy: OnRootMismatch, " ;;
+      *) context="runAsUser: $value, runAsGroup: $value, fsGroup: $value, fsGroupChangePolicy: OnRootMismatch, " owner=$value:$value ;;
     esac
     context="{${context}runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}"
   fi
@@ -62,25 +64,28 @@ read_target() {
 # The CronJob has what the operator made of spec.pod and spec.imageRegistry. Only some of its variables are for the store.
 read_pod_settings() {
   local at=.spec.jobTemplate.spec.template.spec store=.spec.backup.target fields field template='' name prefix=${cluster:0:45}
-  for field in 'containers[0].'{image,imagePullPolicy,resources.requests,resources.limits} securityContext imagePullSecrets tolerations \
-    nodeSelector affinity; do
+  for field in 'containers[0].'{image,imagePullPolicy} securityContext imagePullSecrets tolerations nodeSelector affinity; do
     template+="{$at.$field}{\"\\n\"}"
   done
+  for field in requests limits; do template+="$(resources_template "$at.containers[0].resources.$field"){\"\\n\"}"; done
+  template+="$(owner_template "$at"){\"\\n\"}"
   fields=$("${kubectl[@]}" get kvclusters.kvorum.dev "$cluster" \
-    -o "jsonpath={$store.serverSideEncryption}|{$store.kmsKeyId}|{$store.url}{\"\\n\"}{.spec.pod.env}" </dev/null) ||
+    -o "jsonpath={$store.serverSideEncryption}|{$store.kmsKeyId}|{$store.url}{\"\\n\"}{range .spec.pod.env[*]}{@}, {end}" </dev/null) ||
     fail 3 "the KVCluster $cluster can't be read" 'For a lost cluster, leave --cluster out.'
   IFS='|' read -r encryption kms_key encrypted_url <<<"$fields"
   variables=$(sed 1d <<<"$fields")
   "${kubectl[@]}" get cronjob "${prefix%-}-backup" --ignore-not-found -o "jsonpath=$template" </dev/null >"$work/settings"
   [ -s "$work/settings" ] || return 0
-  for name in image pull_policy requests limits context pull_secrets tolerations node_selector affinity; do
+  for name in image pull_policy context pull_secrets tolerations node_selector affinity requests limits owner; do
     IFS= read -r "${name?}"
   done <"$work/settings"
-  requests=$(as_pairs "$requests") limits=$(as_pairs "$limits")
 }
 
-# Turns {"cpu":"2","memory":"1Gi"} into cpu=2,memory=1Gi.
-as_pairs() { tr -d '{}"' <<<"${1//:/=}"; }
+# resources_template PATH: kubectl prints these requests or limits as in cpu=2,memory=1Gi,ephemeral-storage=
+resources_template() { echo "cpu={$1.cpu},memory={$1.memory},ephemeral-storage={$1.ephemeral-storage}"; }
+
+# owner_template PATH: kubectl prints $owner for the spec of a pod.
+owner_template() { echo "{$1.securityContext.runAsUser}:{$1.securityContext.fsGroup}"; }
 
 bucket_of() { cut -d/ -f3 <<<"$1"; }
 
@@ -90,19 +95,18 @@ target_place() { quoted "${url:-/data/backups}"; }
 # pod_spec ACCESS SCRIPT ARGUMENTS [MOUNTS VOLUMES]: prints the members of a spec that meets the restricted Pod Security standard.
 # ACCESS is "read" or "write", for the target's claim. The script gets the arguments. The lists are YAML without their brackets.
 pod_spec() {
-  local sources='' mounts="{name: tmp, mountPath: /tmp}${4:+, $4}" volumes="{name: tmp, emptyDir: {}}${5:+, $5}" env=${variables#[}
+  local sources='' mounts="{name: tmp, mountPath: /tmp}${4:+, $4}" volumes="{name: tmp, emptyDir: {}}${5:+, $5}" env=$variables
   local read_only=true
   [ "$1" = read ] || read_only=false
-  env=${env%]}
   if [ -n "$secret" ]; then sources="{secretRef: {name: $(quoted "$secret")}}"; fi
   if [ -n "$ca" ]; then
-    env+="${env:+, }{name: AWS_CA_BUNDLE, value: /store-ca/ca.crt}"
+    env+='{name: AWS_CA_BUNDLE, value: /store-ca/ca.crt}, '
     mounts+=', {name: store-ca, mountPath: /store-ca}'
     volumes+=", {name: store-ca, configMap: {name: $(quoted "$ca"), optional: true}}"
   fi
   if [ -n "$encryption" ] && [ "$(bucket_of "$url")" = "$(bucket_of "$encrypted_url")" ]; then
-    env+="${env:+, }{name: KV_S3_SERVER_SIDE_ENCRYPTION, value: $(quoted "$encryption")}"
-    if [ -n "$kms_key" ]; then env+=", {name: KV_S3_KMS_KEY_ID, value: $(quoted "$kms_key")}"; fi
+    env+="{name: KV_S3_SERVER_SIDE_ENCRYPTION, value: $(quoted "$encryption")}, "
+    if [ -n "$kms_key" ]; then env+="{name: KV_S3_KMS_KEY_ID, value: $(quoted "$kms_key")}, "; fi
   fi
   if [ -n "$claim" ]; then
     mounts+=", {name: data, mountPath: /data, readOnly: $read_only}"
@@ -140,12 +144,12 @@ container_head() {
 END
 }
 
-# quantities NAME=QUANTITY,...: as members of a map of YAML. The last of each name counts.
+# quantities NAME=QUANTITY,...: as members of a map of YAML. The last of each name counts, unless its quantity is empty.
 quantities() {
   local pair rest=$1, members=''
   while [ -n "$rest" ]; do
     pair=${rest%%,*} rest=${rest#*,}
-    if [ -n "$pair" ] && [[ ,$rest != *",${pair%%=*}="* ]]; then members+="${members:+, }${pair%%=*}: '${pair#*=}'"; fi
+    if [ -n "${pair#*=}" ] && [[ ,$rest != *",${pair%%=*}="* ]]; then members+="${members:+, }${pair%%=*}: '${pair#*=}'"; fi
   done
   printf %s "$members"
 }

@@ -81,8 +81,9 @@ take_list_options() {
 }
 
 list_in_pod() {
-  local code
-  if [ -n "$claim" ] && [[ $("${kubectl[@]}" get persistentvolumeclaim "$claim" 2>&1) == *'(NotFound)'* ]]; then
+  local code found
+  # The list needs no right to read claims. Without that right, a missing claim shows in the Events of the pod.
+  if [ -n "$claim" ] && found=$("${kubectl[@]}" get persistentvolumeclaim "$claim" --ignore-not-found -o name 2>/dev/null) && [ -z "$found" ]; then
     fail 3 "this namespace has no claim $claim" "'kubectl get pv' shows whether its volume is left: docs/operate/kubernetes-restore.md#backups-on-a-volume"
   fi
   create_listing_pod
@@ -93,28 +94,15 @@ list_in_pod() {
   return "$code"
 }
 
-# The name is set first: after Ctrl-C or a lost connection the pod may exist. After a refusal it doesn't.
+# The name is set first: after Ctrl-C or a lost connection the pod may exist.
 create_listing_pod() {
-  local errors code problem="the pod that lists backups can't be created"
   listing_pod=kvorum-backup-list-$(od -An -N4 -tx1 /dev/urandom | tr -d ' \n')
-  errors=$(listing_manifest | "${kubectl[@]}" create -f - 2>&1 >/dev/null)
-  code=$?
-  if [ -n "$errors" ]; then printf '%s\n' "$errors" >&2; fi
-  case $code:$errors in
-    0:*) return ;;
-    *'(Forbidden)'* | *'(BadRequest)'* | *'(Unauthorized)'* | *' is invalid'*) listing_pod= ;;
-    *) may_lack_pod=yes ;;
-  esac
-  case $errors in
-    *'cannot create resource'*)
-      fail 3 'backup list needs the right to create pods' \
-        "A viewer can read the last backup of a living cluster with: $(advised describe kv ${cluster:+"$cluster"})"
-      ;;
-    *' quota: '* | *' usage per '* | *' ratio per '* | *.resources.*)
-      fail 3 "$problem" "Set its resources with --requests and --limits, as in --limits cpu=500m,memory=512Mi"
-      ;;
-    *) fail 3 "$problem" ;;
-  esac
+  listing_manifest | "${kubectl[@]}" create -f - >/dev/null && return
+  may_lack_pod=yes
+  ! is_denied create pods || fail 3 'backup list needs the right to create pods' \
+    "A viewer can read the last backup of a living cluster with: $(advised describe kv ${cluster:+"$cluster"})"
+  fail 3 "the pod that lists backups can't be created" \
+    'If a quota or a LimitRange refuses it, set --requests and --limits, as in --limits cpu=500m,memory=512Mi'
 }
 
 # Sets $code.

@@ -1,4 +1,4 @@
-# Finds the cluster, and the pod in which kv runs.
+# Finds the cluster and the pod in which kv runs, and asks what the user may do.
 
 pod_addresses= # of all nodes that have one
 
@@ -33,4 +33,10 @@ find_pod() {
   [ -n "$best$other" ] || fail 3 "no pod ${pod:+$pod }of a cluster $cluster runs in this namespace" \
     "'$(advised get kv)' shows the clusters, and '$(advised describe kv "$cluster")' why one has no pods."
   pod=${best:-$other}
+}
+
+# is_denied VERB RESOURCE [OPTION]: kubectl exits with 1 for a denial and for an error, and prints an answer only for the denial.
+is_denied() {
+  local answer
+  ! answer=$("${kubectl[@]}" auth can-i "$@" </dev/null 2>/dev/null) && [ -n "$answer" ]
 }

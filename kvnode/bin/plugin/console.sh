@@ -39,21 +39,25 @@ console() {
   await_kv
 }
 
-# Forwards $port, or a free one to which it sets $port, to $pod_port.
+# Forwards $port to $pod_port. Without a port it tries random ones, because kubectl tells its own choice only in a sentence.
 start_forward() {
-  local line
+  local candidate
+  for candidate in ${port:-$((20000 + RANDOM % 10000)) $((20000 + RANDOM % 10000)) $((20000 + RANDOM % 10000))}; do
+    if forward "$candidate"; then port=$candidate; return; fi
+  done
+  cat "$work/forward.errors" >&2
+  fail 3 "no port can be forwarded to $pod" 'That needs a running pod, the right to create pods/portforward, and a free --port.'
+}
+
+# forward PORT: kubectl prints its first line when it listens.
+forward() {
   : >"$work/forward"
-  "${kubectl[@]}" port-forward --address=127.0.0.1 "pod/$pod" "$port:$pod_port" </dev/null >>"$work/forward" 2>"$work/forward.errors" &
+  "${kubectl[@]}" port-forward --address=127.0.0.1 "pod/$pod" "$1:$pod_port" </dev/null >>"$work/forward" 2>"$work/forward.errors" &
   echo $! >"$work/forward.pid"
-  until IFS= read -r line <"$work/forward"; do
-    if ! kill -0 $! 2>/dev/null; then
-      cat "$work/forward.errors" >&2
-      fail 3 "no port can be forwarded to $pod" 'That needs a running pod, the right to create pods/portforward, and a free --port.'
-    fi
+  until [ -s "$work/forward" ]; do
+    kill -0 $! 2>/dev/null || return 1
     sleep 0.1
   done
-  line=${line#*127.0.0.1:}
-  port=${line%% *}
 }
 
 stop_forward() {

@@ -1,25 +1,18 @@
-# Prints the Events of one cluster, from the table of 'kubectl get events'. An Event has only the kind and name of its object.
+# Prints the Events of one cluster, from lines of event|KIND|NAME|UID|TEXT. An Event doesn't name the cluster of its object.
 # - An object that exists has an owner, by its labels or its spec.
 # - One that is gone is known by the whole name that the operator or Kubernetes gives it. A prefix won't do: demo-eu-0 begins like demo-0.
 
 part == "objects" { note_object(); next }
 part == "claims" { owners["persistentvolumeclaim/" $0] = cluster; next }
-part == "events" && FNR == 1 { header = $0; next }
-part == "events" {
-  lines[++count] = $0
-  objects[count] = $3 ~ /\// ? $3 : $4 # the reason may be empty
-  if (objects[count] ~ /^kvcluster\//) clusters[objects[count]]
-  # Only this ties a Job of 'kubectl create job --from' to the cluster once it is deleted.
-  if ($4 ~ /^cronjob\// && is_own($4) && $3 ~ /^(UnexpectedJob|SuccessfulDelete)$/ && !(("job/" $NF) in owners)) own_job($NF)
-}
+part == "events" && !/^event\|/ { lines[count] = lines[count] "\n" $0; next } # a message may have several lines
+part == "events" { note_event() }
 
 END {
-  if (is_own("kvrestore/" cluster "-initial")) for (i = split(initial_uids, uids, " "); i > 0; i--) own_job(restore_job(uids[i]))
   for (each in clusters) cluster_count++
   is_alone = are_clusters_listed && cluster_count == 1
   for (i = 1; i <= count; i++) {
     if (is_own(objects[i]) || is_alone && is_untraceable(objects[i])) {
-      if (!printed++) print header
+      printed = 1
       print lines[i]
     } else if (is_untraceable(objects[i])) {
       left_out++
@@ -27,6 +20,16 @@ END {
   }
   if (!printed) print "Kubernetes has no Event of this cluster now."
   if (left_out) print "Events of deleted users, keyspaces and restores, left out because they may be another cluster's: " left_out
+}
+
+function note_event(    field, object) {
+  split($0, field, "|")
+  object = tolower(field[2]) "/" field[3]
+  objects[++count] = object
+  sub(/^event\|[^|]*\|[^|]*\|[^|]*\|/, "")
+  lines[count] = $0
+  if (object ~ /^kvcluster\//) clusters[object]
+  if (object == "kvrestore/" cluster "-initial" && is_own(object)) jobs[restore_job(field[4])] = cluster
 }
 
 # The fields are those of list_objects in report.sh.
@@ -46,8 +49,6 @@ function note_object(    field, kind, owner) {
   if (kind == "job") jobs[field[2]] = owner
   if (kind == "kvrestore") jobs[restore_job(field[3])] = owner
 }
-
-function own_job(name) { jobs[name] = cluster }
 
 function restore_job(uid) {
   gsub(/-/, "", uid)

@@ -16,12 +16,12 @@ start_kv() {
   if [ -n "$input" ]; then bytes=$(($(wc -c <"$input"))); fi
   if [ -t 1 ]; then screen=yes; fi
   if [ -t 0 ]; then terminal=yes; fi
-  rm -f -- "$work/in" "$work/out" "$work/errors" "$work/clock" # of an earlier run
+  rm -f -- "$work/in" "$work/out" "$work/errors" "$work/clock" "$work/reached" "$work/started" # of an earlier run
   mkfifo "$work/in" "$work/out" "$work/errors" "$work/clock" || exit 3
   feed >"$work/in" &
   feeder_pid=$!
   if [ -n "$asks" ]; then
-    { IFS= read -r answer; printf '=%s\n' "$answer"; } <&0 >"$work/in" &
+    relay_answer <&0 >"$work/in" &
     answer_pid=$!
   fi
   cat -u <"$work/out" & # kubectl itself doesn't fail on a full disk
@@ -34,33 +34,45 @@ start_kv() {
   exec_pid=$!
 }
 
-# Sends the input, and then heartbeats. It also cleans up if the plugin gets SIGKILL.
+# Lets kv start when the pod is reached. Then it sends the input and heartbeats. It also cleans up if the plugin gets SIGKILL.
 feed() {
   trap '' PIPE
-  if [ -n "$input" ]; then cat "$input" 2>/dev/null || return; fi
-  while kill -0 $$ 2>/dev/null && echo 2>/dev/null; do read -r -t 2 <>"$work/clock"; done # sleep would be one more process to end
+  exec 3<>"$work/clock" # relay_errors can end a wait on it, and sleep would be one more process to end
+  while kill -0 $$ 2>/dev/null && [ ! -e "$work/reached" ]; do read -r -t 2 -u 3; done
+  if [ -e "$work/reached" ]; then
+    echo 2>/dev/null || return
+    if [ -n "$input" ]; then cat "$input" 2>/dev/null || return; fi
+    : >"$work/started"
+  fi
+  while kill -0 $$ 2>/dev/null && echo 2>/dev/null; do read -r -t 2 -u 3; done
   if ! kill -0 $$ 2>/dev/null; then
     stop_forward
     rm -rf -- "$work" ${leftover:+"$leftover"}
   fi
 }
 
-# Copies all but kubectl's line about the exit code. It goes by characters, because a question ends in no newline.
+relay_answer() {
+  local answer
+  IFS= read -r answer
+  while kill -0 $$ 2>/dev/null && [ ! -e "$work/started" ]; do sleep 0.1; done
+  printf '=%s\n' "$answer"
+}
+
+# Copies all but the pod's first byte and kubectl's line about the exit code. It goes by characters, because a question ends in no newline.
 relay_errors() {
-  local LC_ALL=C noise='command terminated with exit code ' line='' held='' character
+  local LC_ALL=C noise='command terminated with exit code ' held='' character
   while IFS= read -r -d '' -n 1 character; do
-    line+=$character held+=$character
+    if [ "$character" = $'\036' ] && [ ! -e "$work/reached" ]; then
+      : >"$work/reached"
+      echo 1<>"$work/clock"
+      continue
+    fi
+    held+=$character
     while [[ $noise != "$held"* && $held != "$noise"* ]]; do
       printf '%s' "${held:0:1}"
       held=${held:1}
     done
-    if [ "$character" = $'\n' ]; then
-      case $line in
-        [Ee]rror*'cannot '*' resource "pods'*) : >"$work/forbidden" ;;
-        'Error from server ('[FNB]* | 'Error from server: error dialing'* | 'error: '*'nable to upgrade connection'*) : >"$work/refused" ;;
-      esac
-      line='' held=''
-    fi
+    if [ "$character" = $'\n' ]; then held=''; fi
   done
 }
 
@@ -78,8 +90,7 @@ await_kv() {
     [ $code != 100 ] || [ -n "$is_written" ] || return 5
     return $((code - 100))
   fi
-  [ ! -e "$work/forbidden" ] || fail_without_exec
-  [ ! -e "$work/refused" ] || fail 3 "kv was not started in $pod" '--pod chooses another pod.'
+  [ -e "$work/reached" ] || fail_before_start
   case $verb in
     get | scan | watch | export | status | console | --version)
       [ -n "$is_written" ] || return 5
@@ -89,8 +100,9 @@ await_kv() {
   esac
 }
 
-fail_without_exec() {
+fail_before_start() {
   local advice='Ask an administrator for a user of the cluster, and run kv itself with its token: docs/operate/users.md'
+  is_denied create pods --subresource=exec || is_denied get pods || fail 3 "kv was not started in $pod" '--pod chooses another pod.'
   if [ "$verb" = status ]; then advice="A viewer can read the cluster's status with: $(advised describe kv "$cluster")"; fi
   fail 3 "$verb needs the rights to get pods and to create pods/exec" "$advice"
 }

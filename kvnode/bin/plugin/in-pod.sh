@@ -1,11 +1,15 @@
 # Runs in a node's container, as the text of bash -c.
 #
-# Standard input has so many bytes of input for kv, and then lines: empty heartbeats, and "=" with the answer to a question.
+# The script first writes the byte 036 to standard error, and waits for an empty line. So if the plugin has not seen that byte, it knows
+# that kv has not run. Standard input then has so many bytes of input for kv, and then lines: empty heartbeats, and "=" with the answer to
+# a question.
 # - A broken connection looks like the end of the input. Without the count, kv would store half a value.
 # - Kubernetes doesn't end a command whose client is gone. So kv is stopped when the heartbeats end.
 # The exit code is 100 more than that of kv, which tells it from those of kubectl.
 bytes=$1 name=$2 asks=$3 terminal=$4 screen=$5 hosts=$6
 shift 6
+printf '\036' >&2
+read -r -t 60 _ || exit 103
 
 # A node's disk may be full just when its status is wanted, so only input is written there.
 stdin=/dev/null

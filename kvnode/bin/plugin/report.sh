@@ -83,19 +83,18 @@ claims() {
 }
 
 events() {
-  local initial_uids
+  local row='{.involvedObject.kind}|{.involvedObject.name}|{.involvedObject.uid}|{.metadata.creationTimestamp} {.type} {.reason}'
+  row+=' {.involvedObject.kind}/{.involvedObject.name} (count {.count}, last {.lastTimestamp}): {.message}'
   printf '\n=== Events\n'
   echo 'Kubernetes deletes an Event after an hour by default, and microk8s after 5 minutes.'
   echo 'So a missing Event proves nothing: the conditions, Jobs and logs reach further back.'
-  "${kubectl[@]}" get events --sort-by=.metadata.creationTimestamp >"$work/events" || return
+  "${kubectl[@]}" get events --sort-by=.metadata.creationTimestamp -o "jsonpath={range .items[*]}event|$row{\"\\n\"}{end}" \
+    >"$work/events" || return
   {
     list_objects kvclusters.kvorum.dev
     list_objects statefulsets,pods,persistentvolumeclaims,services,ingresses,networkpolicies,poddisruptionbudgets,cronjobs,jobs
   } >>"$work/objects" 2>/dev/null # the sections above show what can't be read
-  initial_uids=$("${kubectl[@]}" get events --field-selector "involvedObject.kind=KVRestore,involvedObject.name=$cluster-initial" \
-    -o 'jsonpath={.items[*].involvedObject.uid}')
-  awk -v cluster="$cluster" -v initial_uids="$initial_uids" -f "$parts/events.awk" \
-    part=objects "$work/objects" part=claims "$work/claims" part=events "$work/events"
+  awk -v cluster="$cluster" -f "$parts/events.awk" part=objects "$work/objects" part=claims "$work/claims" part=events "$work/events"
 }
 
 section() {

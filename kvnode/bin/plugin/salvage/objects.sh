@@ -2,13 +2,16 @@
 
 separator=$'\037' # no field has this character
 
-# read_object KIND NAME VARIABLE=PATH...: sets the variables to these fields. They are empty if the object doesn't exist.
+# read_object KIND NAME VARIABLE=PATH...: sets the variables to these fields. They are empty if the object doesn't exist. A PATH that has
+# braces is a whole template of jsonpath.
 read_object() {
   local object_kind=$1 object_name=$2 object_field object_template='' object_variables=() object_text
   shift 2
   for object_field; do
     object_variables+=("${object_field%%=*}")
-    object_template+="{${object_field#*=}}$separator"
+    object_field=${object_field#*=}
+    [[ $object_field == *'{'* ]] || object_field="{$object_field}"
+    object_template+=$object_field$separator
   done
   object_text=$("${kubectl[@]}" get "$object_kind" "$object_name" --ignore-not-found -o "jsonpath=$object_template" </dev/null) ||
     fail 3 "$object_kind $object_name can't be read"

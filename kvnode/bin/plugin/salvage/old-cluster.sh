@@ -1,7 +1,7 @@
 # Finds out whether the cluster has lost its quorum, stops its nodes, and notices if they run again.
 
-# Of the KVCluster. The reason and the message are those of its condition Progressing.
-generation='' observed_generation='' hibernates='' is_paused='' nodes_ready='' is_ready='' reason='' message=''
+# Of the KVCluster. The reason and the message are those of its condition Progressing. The message is only shown.
+generation='' observed_generation='' hibernates='' is_paused='' nodes_ready='' is_ready='' reason='' message='' empty_claims=''
 bootstrap='' bootstrap_version=''
 stateful_set_state='' wanted_pods=''
 reported_empty='' # the claims whose running nodes have no data, with blanks around each
@@ -10,7 +10,8 @@ read_cluster() {
   local progressing='.status.conditions[?(@.type=="Progressing")]'
   read_object kvclusters.kvorum.dev "$cluster" generation=.metadata.generation observed_generation=.status.observedGeneration \
     hibernates=.spec.hibernate is_paused=.spec.pause nodes_ready=.status.nodesReady \
-    'is_ready=.status.conditions[?(@.type=="Ready")].status' "reason=$progressing.reason" "message=$progressing.message"
+    'is_ready=.status.conditions[?(@.type=="Ready")].status' "reason=$progressing.reason" "message=$progressing.message" \
+    'empty_claims=.status.emptyClaims[*]'
   [ -n "$generation" ] || fail 3 "this namespace has no KVCluster $cluster" 'If it was deleted, apply it again: it finds its volumes by their names.'
   read_object configmap "$cluster-bootstrap" bootstrap=.metadata.uid bootstrap_version=.metadata.resourceVersion
 }
@@ -77,11 +78,10 @@ read_stateful_set() {
 
 # What the operator says about empty claims holds for the state that the StatefulSet has after one more scaling, to no replicas.
 note_awake_cluster() {
-  local list='[Tt]he empty claims are ([a-z0-9, -]+)'
   forget_salvages
   read_stateful_set
   stopped_at=${stateful_set_state%/*}/${wanted_pods:+$((${stateful_set_state#*/} + 1))}
-  if [[ $message =~ $list ]]; then reported_empty=" ${BASH_REMATCH[1]//,/ } "; fi
+  reported_empty=" $empty_claims "
 }
 
 # Forgets the salvages if a node has run since. A StatefulSet that still waits for its scaling to no replicas is judged afterwards.

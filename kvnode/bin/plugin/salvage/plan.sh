@@ -108,7 +108,7 @@ check_rights() {
     {create,delete}' pods' 'get pods --subresource=log' {create,patch,delete}' persistentvolumeclaims' \
     {get,list,patch,delete}' kvrestores.kvorum.dev'; do
     # shellcheck disable=SC2086 # a right has several words
-    case $("${kubectl[@]}" auth can-i $right </dev/null 2>/dev/null) in no*) missing+="${missing:+, }$right" ;; esac
+    if is_denied $right; then missing+="${missing:+, }$right"; fi
   done
   [ -z "$missing" ] || fail 3 "you lack these rights in Kubernetes: $missing" 'Ask an administrator to run this command.'
 }

@@ -24,26 +24,29 @@ forget_pod_options() {
 # engine memory need as much memory as they had in a node.
 read_salvage_pod_settings() {
   local at=.spec.template.spec registry='' node_context='' node_requests='' node_limits='' node_affinity='' own_secrets='' own_policy=''
+  local node_owner='' node_memory=''
   local container="$at.containers[?(@.name==\"kvnode\")]"
   read_pod_settings
   read_object kvclusters.kvorum.dev "$cluster" registry=.spec.imageRegistry needs_chown=.spec.storage.chown tolerations=.spec.pod.tolerations \
     node_selector=.spec.pod.nodeSelector node_affinity=.spec.pod.affinity.nodeAffinity own_policy=.spec.pod.imagePullPolicy restore_image=.spec.backup.image
   read_object statefulset "$cluster" "node_context=$at.securityContext" "own_secrets=$at.imagePullSecrets" \
-    "node_requests=$container.resources.requests" "node_limits=$container.resources.limits"
+    "node_owner=$(owner_template "$at")" "node_memory=$container.resources.limits.memory" \
+    "node_requests=$(resources_template "$container.resources.requests")" "node_limits=$(resources_template "$container.resources.limits")"
   [ -n "$node_context" ] || read_node_settings_of_spec
   image=${restore_image:-$image}
   image=${image:-${registry:-docker.io}/${default_image#docker.io/}} pull_policy=${pull_policy:-$own_policy}
-  context=${node_context:-$context} pull_secrets=${pull_secrets:-$own_secrets} affinity=${node_affinity:+"{nodeAffinity: $node_affinity}"}
-  if [ -n "$node_limits" ]; then requests=$(as_pairs "$node_requests") limits=$(as_pairs "$node_limits"); else limits+=,memory=1Gi; fi
-  variables=${variables%]}
-  variables="${variables:+$variables, }{name: MEMORY_BYTES, valueFrom: {resourceFieldRef: {resource: limits.memory}}}]"
+  if [ -n "$node_context" ]; then context=$node_context owner=$node_owner; fi
+  pull_secrets=${pull_secrets:-$own_secrets} affinity=${node_affinity:+"{nodeAffinity: $node_affinity}"}
+  if [ -n "$node_memory" ]; then requests=$node_requests limits=$node_limits; else limits+=,memory=1Gi; fi
+  variables+='{name: MEMORY_BYTES, valueFrom: {resourceFieldRef: {resource: limits.memory}}}, '
 }
 
 # A cluster whose volumes were gone when it was applied has no StatefulSet. This sets the variables of read_salvage_pod_settings.
 read_node_settings_of_spec() {
   local user='' has_platform_ids='' names='' name
   read_object kvclusters.kvorum.dev "$cluster" user=.spec.pod.securityContext.runAsUser has_platform_ids=.spec.pod.platformIds \
-    'names=.spec.pod.imagePullSecrets[*]' node_requests=.spec.resources.requests node_limits=.spec.resources.limits
+    'names=.spec.pod.imagePullSecrets[*]' node_memory=.spec.resources.limits.memory \
+    "node_requests=$(resources_template .spec.resources.requests)" "node_limits=$(resources_template .spec.resources.limits)"
   for name in $names; do own_secrets+="${own_secrets:+, }{name: $(quoted "$name")}"; done
   own_secrets=${own_secrets:+[$own_secrets]}
   [ "$has_platform_ids" != true ] || user=${user:-platform}
@@ -51,27 +54,27 @@ read_node_settings_of_spec() {
 }
 
 # shellcheck disable=SC2016 # the pod's shell expands it
-pod_script='export KV_TERMINATION_LOG=/dev/termination-log KV_BACKUP_HEAP="${KV_BACKUP_HEAP:-$((MEMORY_BYTES / 2097152))m}"; exec kv "$@"'
+pod_script='export KV_BACKUP_HEAP="${KV_BACKUP_HEAP:-$((MEMORY_BYTES / 2097152))m}"; exec kv "$@"'
 
 # salvage_spec CLAIM: of the pod that saves a node's claim, which it can only read.
 salvage_spec() {
   local scratch=/tmp mounts='{name: node, mountPath: /node, readOnly: true}' written=${claim:+data}
   local volumes="{name: node, persistentVolumeClaim: {claimName: $1, readOnly: true}}"
+  local arguments='backup, salvage, --skip-empty, --id-file, /dev/termination-log, --data, /node/kvorum'
   if [ -n "$scratch_claim" ]; then
     scratch=/scratch/copies written+=' scratch'
     mounts+=', {name: scratch, mountPath: /scratch}'
     volumes+=", {name: scratch, persistentVolumeClaim: {claimName: $(quoted "$scratch_claim")}}"
   fi
-  pod_spec write "$pod_script" "backup, salvage, --skip-empty, --data, /node/kvorum, --scratch, $scratch, --to, $(target_place)" "$mounts" "$volumes"
+  pod_spec write "$pod_script" "$arguments, --scratch, $scratch, --to, $(target_place)" "$mounts" "$volumes"
   # shellcheck disable=SC2086 # a word for each volume
   if [ "$needs_chown" = true ] && [ -n "$written" ]; then chown_containers $written; fi
 }
 
 # chown_containers VOLUME...: as storage.chown does for a node, they give the top folder of each volume to the pod's user.
 chown_containers() {
-  local volume owner user='runAsUser"?: ?([0-9]+)' group='fsGroup"?: ?([0-9]+)'
-  [[ $context =~ $user ]] && owner=${BASH_REMATCH[1]} && [[ $context =~ $group ]] || return 0
-  owner+=:${BASH_REMATCH[1]}
+  local volume
+  [[ $owner == ?*:?* ]] || return 0
   echo '  initContainers:'
   for volume; do
     container_head "chown-$volume"
@@ -109,12 +112,13 @@ $1" "'kubectl kv salvage --help' lists the options that change the pod."
 }
 
 await_pod() {
-  local looks=0 pod_phase='' deleted='' started='' scheduled='' waiting='' why='' minutes_max
+  local looks=0 pod_phase='' deleted='' started='' scheduled='' waiting='' ended_by='' why='' minutes_max
   while true; do
     read_object pod "$1" pod_phase=.status.phase deleted=.metadata.deletionTimestamp "started=$container_state.running.startedAt" \
       "pod_exit_code=$container_state.terminated.exitCode" "pod_result=$container_state.terminated.message" \
-      'scheduled=.status.conditions[?(@.type=="PodScheduled")].status' "waiting=$container_state.waiting.reason" why=.status.message
-    [ -z "$pod_exit_code" ] || [ -n "$why" ] || return 0
+      'scheduled=.status.conditions[?(@.type=="PodScheduled")].status' "waiting=$container_state.waiting.reason" \
+      ended_by=.status.reason why=.status.message
+    [ -z "$pod_exit_code" ] || [ -n "$ended_by" ] || return 0
     if [ -z "$pod_phase" ] || [ -n "$deleted" ]; then fail 3 "the pod $1 was deleted before it had ended"; fi
     [ "$pod_phase" != Failed ] || fail_pod "$1" "has failed${why:+: $why}" "If its machine has no room for a copy of the volume, add --scratch."
     case $waiting in

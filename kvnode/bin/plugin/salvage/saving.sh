@@ -14,15 +14,14 @@ save_volumes() {
 }
 
 save_volume() {
-  local name=${volume_claims[$1]} id='"id":"([0-9][0-9A-Za-z-]+)"'
+  local name=${volume_claims[$1]}
   echo "Salvaging $name:"
   claim_volume "$1" || return 0
   create_target_claim
   run_pod "$(salvage_spec "$name")"
   case $pod_exit_code:$pod_result in
     :*) return ;;
-    0:*'"state":"empty"'*) volume_outcomes[$1]=empty ;;
-    0:*'"state":"verified"'*) [[ $pod_result =~ $id ]] && volume_outcomes[$1]=${BASH_REMATCH[1]} ;;
+    0:empty | 0:[0-9]*) volume_outcomes[$1]=$pod_result ;;
   esac
   [ -n "${volume_outcomes[$1]}" ] ||
     fail_in_pod "$name is not salvaged" "If the volume itself can't be read, add --leave-out=$name to go on without its data."
@@ -31,9 +30,9 @@ save_volume() {
 
 # fail_in_pod PROBLEM [ADVICE...]
 fail_in_pod() {
-  case $pod_exit_code:$pod_result in
-    2:*--skip-empty* | 2:) fail 3 "$1" "The image $image may be older than this plugin. The restore needs a new one too: see spec.backup.image." ;;
-    137:*) fail 3 "$1, because its pod was killed" 'If the pod lacked memory, add more, as in --limits=memory=4Gi' ;;
+  case $pod_exit_code in
+    2) fail 3 "$1; the lines above say why" "If kv lacks an option, the image $image is older than this plugin: see spec.backup.image." ;;
+    137) fail 3 "$1, because its pod was killed" 'If the pod lacked memory, add more, as in --limits=memory=4Gi' ;;
     *) fail 3 "$1; the lines above say why" "${@:2}" ;;
   esac
 }

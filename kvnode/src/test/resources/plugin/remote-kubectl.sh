@@ -11,7 +11,8 @@ kubectl() {
     IFS= read -r -d '' -u 3 code
     IFS= read -r -d '' -u 3 text
   } 3<>"/dev/tcp/127.0.0.1/$PORT"
-  if [ "$code" = 0 ]; then printf %s "$text"; else echo "$text" >&2; return 1; fi
+  if [ "$code" = 0 ] || [ "$1:$text" = auth:never ]; then printf %s "$text"; else echo "$text" >&2; fi
+  return "$code"
 }
 
 sleep() { :; }

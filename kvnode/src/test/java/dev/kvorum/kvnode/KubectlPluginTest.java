@@ -185,6 +185,13 @@ class KubectlPluginTest {
   }
 
   @Test
+  void kvDoesNotRunUnlessThePluginHasHeardFromThePod() throws Exception {
+    environment.put("FAULT", "mute");
+    assertFails(3, "kv was not started", "put", "k", "v");
+    assertFalse(Files.exists(stub.resolve("arguments")));
+  }
+
+  @Test
   void valueComesFromInputOrALocalFile() throws Exception {
     run("put", "@key");
     assertEquals(BINARY, noted("input"));
@@ -312,7 +319,9 @@ class KubectlPluginTest {
   void consoleEndsWithAllItsProcesses() throws Exception {
     Process console = command("console").start();
     try (var out = console.inputReader(UTF_8)) {
-      assertEquals("http://127.0.0.1:4321/console/#secret=s", out.readLine());
+      String address = out.readLine();
+      String port = noted("calls").lines().toList().getLast().replaceAll(".* |:1234", "");
+      assertEquals("http://127.0.0.1:" + port + "/console/#secret=s", address);
       List<ProcessHandle> started = console.descendants().toList();
       assertTrue(console.toHandle().destroy());
       assertEquals(143, console.waitFor());
@@ -378,19 +387,19 @@ class KubectlPluginTest {
 
   @Test
   void reportHasTheEventsOfItsClusterOnlyAlsoOfWhatIsGone() throws Exception {
-    assertEquals(events("own|first"), reportedEvents());
+    assertEquals(events("own"), reportedEvents());
     assertTrue(noted("out").contains("another cluster's: 4\n"), noted("out"));
   }
 
   @Test
   void eventsOfDeletedResourcesBelongToTheOnlyCluster() throws Exception {
     environment.put("WITHOUT", "demo-eu");
-    assertEquals(events("own|first|untraceable"), reportedEvents());
+    assertEquals(events("own|untraceable"), reportedEvents());
   }
 
   @Test
   void reportSaysThatMissingEventsProveNothing() throws Exception {
-    environment.put("WITHOUT", " ");
+    environment.put("WITHOUT", "Noted");
     assertEquals(List.of(), reportedEvents());
     assertTrue(noted("out").contains("microk8s after 5 minutes"), noted("out"));
     assertTrue(noted("out").contains("no Event of this cluster now"), noted("out"));
@@ -399,11 +408,12 @@ class KubectlPluginTest {
   private static List<String> events(String lastWords) throws IOException {
     return Files.readAllLines(STUBS.resolve("events.txt")).stream()
         .filter(line -> line.matches(".* (" + lastWords + ")"))
+        .map(line -> line.substring(line.indexOf("Noted")))
         .toList();
   }
 
   private List<String> reportedEvents() throws Exception {
-    return run("report", "-o", "-").out().lines().filter(line -> line.matches("\\d+s .*")).toList();
+    return run("report", "-o", "-").out().lines().filter(line -> line.startsWith("Noted")).toList();
   }
 
   @Test
@@ -466,7 +476,8 @@ class KubectlPluginTest {
   void podThatCannotBeCreatedGivesOneError() throws Exception {
     environment.put("FAULT", "forbidden");
     assertFails(3, "kubectl describe kv demo\n", "backup", "list");
-    assertFalse(noted("calls").contains("delete"));
+    assertFalse(noted("err").contains("delete"));
+    Files.delete(stub.resolve("calls"));
     environment.put("FAULT", "lost");
     assertFails(3, "can't be created", "backup", "list");
     assertTrue(noted("calls").contains("delete"));

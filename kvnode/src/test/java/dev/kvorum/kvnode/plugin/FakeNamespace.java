@@ -119,7 +119,10 @@ final class FakeNamespace {
     List<String> words = call.words();
     switch (words.getFirst()) {
       case "auth" -> {
-        return forbidden.contains(words.get(2) + " " + words.get(3)) ? "no" : "yes";
+        if (forbidden.contains(words.get(2) + " " + words.get(3))) {
+          throw new Refusal("never");
+        }
+        return "always";
       }
       case "logs" -> {
         return text(find("pod", words.get(1)), "/log");

@@ -229,9 +229,9 @@ final class LostCluster {
     } else if (writes.containsKey(volume)) {
       String id = "20270105T000000Z-%04d".formatted(backups.size());
       backups.put(id, Map.of(volume, writes.get(volume)));
-      end(pod, 0, "{\"id\":\"%s\",\"state\":\"verified\"}".formatted(id));
+      end(pod, 0, id);
     } else {
-      end(pod, 0, "{\"state\":\"empty\"}");
+      end(pod, 0, "empty");
     }
   }
 
@@ -251,23 +251,20 @@ final class LostCluster {
     boolean runs = kubernetes.find("pod", "demo-" + (NODES - 1)) != null;
     kubernetes.merge(statefulSet, "spec: {replicas: %d}", hibernates ? 0 : NODES);
     if (hibernates || !runs) {
-      report(0, hibernates ? "Hibernating" : "Starting", "");
+      report(0, hibernates ? "Hibernating" : "Starting", List.of());
     } else if (isOld()) {
       List<String> empty = new ArrayList<>(nodeClaims());
       empty.removeIf(claim -> writes.containsKey(volumeOf(claim)) || claim.endsWith("-0"));
-      report(
-          hasQuorum ? NODES : 0,
-          hasQuorum ? "Settled" : "QuorumLost",
-          "The empty claims are %s. Delete no volume".formatted(String.join(", ", empty)));
+      report(hasQuorum ? NODES : 0, hasQuorum ? "Settled" : "QuorumLost", empty);
     } else if (bootstrap() == null) {
       create(
           "ConfigMap", "demo-bootstrap", "metadata: {annotations: {kvorum.dev/awaits-restore: a}}");
-      report(0, "Restoring", "");
+      report(0, "Restoring", List.of());
     } else if (bootstrap().at("/metadata/annotations").has("kvorum.dev/awaits-restore")) {
       restore();
     } else {
       nodePods().forEach(pod -> kubernetes.merge(pod, READY));
-      report(NODES, "Settled", "");
+      report(NODES, "Settled", List.of());
     }
   }
 
@@ -289,20 +286,22 @@ final class LostCluster {
     kubernetes.merge(secret, "metadata: {ownerReferences: [{kind: KVUser}]}");
   }
 
-  private void report(int ready, String reason, String message) {
+  /** The message is wrong, so that a decision by it loses data. */
+  private void report(int ready, String reason, List<String> emptyClaims) {
     kubernetes.merge(
         resource,
         """
         status:
           observedGeneration: %s
           nodesReady: %d
-          conditions: [{type: Ready, status: '%s'}, {type: Progressing, reason: %s, message: '%s'}]
+          emptyClaims: %s
+          conditions: [{type: Ready, status: '%s'}, {type: Progressing, reason: %s, message: The empty claims are data-demo-3}]
         """,
         text(resource, "/metadata/generation"),
         ready,
+        emptyClaims,
         ready == NODES ? "True" : "False",
-        reason,
-        message);
+        reason);
   }
 
   ObjectNode create(String kind, String name, String members, Object... values) {

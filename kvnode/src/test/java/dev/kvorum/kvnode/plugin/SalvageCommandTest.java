@@ -111,6 +111,28 @@ class SalvageCommandTest {
   }
 
   @Test
+  void thePodsHaveTheResourcesOfTheNodesAndGiveTheTargetToTheirUser() {
+    cluster.kubernetes.merge(
+        cluster.kubernetes.find("statefulset", "demo"),
+        """
+        spec:
+          template:
+            spec:
+              securityContext: {runAsUser: 7, fsGroup: 8}
+              containers: [{name: kvnode, resources: {requests: {cpu: 2}, limits: {memory: 3Gi}}}]
+        """);
+    cluster.settle();
+    String pod =
+        run(NO_FAULT).calls().stream()
+            .map(Call::input)
+            .filter(manifest -> manifest.contains("kind: Pod"))
+            .findFirst()
+            .orElseThrow();
+    assertTrue(pod.contains("{requests: {cpu: '2'}, limits: {memory: '3Gi'}}"), pod);
+    assertTrue(pod.contains("chown 7:8 /data"), pod);
+  }
+
+  @Test
   void aDecisionEndsWhenTheNodesHaveRunAgain() {
     cluster.decisions.add("--incomplete");
     assertStops("only you can decide", "--leave-out=data-demo-3");

@@ -4,10 +4,14 @@
 # record tells the old cluster from the new one: no new cluster forms while the old record exists, and the command deletes that record
 # last. So as long as it exists, all claims are the old cluster's. Once it is gone, the command touches no claim.
 
+by_hand=docs/reference/salvage-by-hand.md
+
 . "$parts/salvage/objects.sh"
 . "$parts/salvage/record.sh"
 . "$parts/salvage/old-cluster.sh"
 . "$parts/salvage/volumes.sh"
+. "$parts/salvage/folders.sh"
+. "$parts/salvage/mounts.sh"
 . "$parts/salvage/plan.sh"
 . "$parts/salvage/pods.sh"
 . "$parts/salvage/saving.sh"
@@ -56,8 +60,6 @@ Examples:
 USAGE
 }
 
-by_hand=docs/reference/salvage-by-hand.md
-
 salvage() {
   if has -h --help; then salvage_usage; return; fi
   refuse_operands_after 0
@@ -90,6 +92,8 @@ give_up_old_cluster() {
   check_scratch_claim
   check_machines
   check_rights
+  check_storage_class
+  check_mounts
   if has --dry-run; then echo 'Nothing was changed.'; exit 0; fi
   confirm
   survey # the answer may have taken long

@@ -4,7 +4,7 @@ restored_backup='' is_complete=yes
 
 start_new_cluster() {
   read_cluster
-  if [ -z "$bootstrap" ]; then name_backups; wake_cluster; else check_new_cluster_is_intact; fi
+  if [ -z "$bootstrap" ]; then check_storage_class; name_backups; wake_cluster; else check_new_cluster_is_intact; fi
   await_initial_restore
   report_restore
   await_users
@@ -40,6 +40,7 @@ await_initial_restore() {
     read_object configmap "$cluster-bootstrap" formed=.metadata.uid "awaited=${at}awaits-restore" "restored_backup=${at}initial-backup"
     if [ -n "$formed" ] && [ -z "$awaited" ]; then break; fi
     read_cluster
+    [ "$formed|$reason|$observed_generation" != "|RecordLost|$generation" ] || fail_with_old_folders
     if [ "$reason" = RestoreFailed ]; then failures=$((failures + 1)); else failures=0; fi
     if [ $failures = 1 ]; then echo "  An attempt has failed, and the operator tries again: $message"; fi
     if [ $((looks++ % 10)) = 0 ] && [ $failures = 0 ] && [ "$observed_generation" = "$generation" ]; then progress "  $reason: $message"; fi
@@ -94,9 +95,13 @@ report_earlier_salvage() {
 }
 
 list_remaining_work() {
-  local i volumes='' unread='' regular_claim=''
+  local i name saved=() volumes='' shared='' unread='' regular_claim=''
   for ((i = 0; i < ${#volume_names[@]}; i++)); do
-    if [ "${volume_outcomes[i]}" = left-out ]; then unread+=" ${volume_names[i]}"; else volumes+="${volumes:+ }${volume_names[i]}"; fi
+    if [ "${volume_outcomes[i]}" = left-out ]; then unread+=" ${volume_names[i]}"; else saved+=("${volume_names[i]}"); fi
+  done
+  list_shared_volumes ${saved[@]+"${saved[@]}"}
+  for name in ${saved[@]+"${saved[@]}"}; do
+    if grep -qFx -- "$name" <<<"$listing"; then shared+=" $name"; else volumes+="${volumes:+ }$name"; fi
   done
   read_object kvclusters.kvorum.dev "$cluster" regular_claim=.spec.backup.target.claimName
   cat <<END
@@ -111,5 +116,7 @@ END
   [ -z "$volumes" ] || echo "      $(advised patch pv "$volumes" -p "'{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Delete\"}}'")"
   [ "${made_claim:-$regular_claim}" = "$regular_claim" ] || echo "      $(advised delete pvc "$made_claim") # unless your backups go there"
   echo "      $(advised delete configmap "$record")"
+  [ -z "$volumes" ] || echo "  - If 'kubectl get pv' still shows such a volume later, delete its folder yourself: $by_hand#delete-the-old-volumes"
+  [ -z "$shared" ] || echo "  - Never give these old volumes the policy Delete, because other volumes use their folders:$shared"
   [ -z "$unread" ] || echo "  - These volumes were left out. Keep them if they may become readable again:$unread"
 }

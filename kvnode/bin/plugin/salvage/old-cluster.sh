@@ -134,18 +134,18 @@ fail_without_old_bootstrap() {
 
 # Only a person can know that a machine is off. A pod that still ran there could write to its volume after the salvage.
 check_machines() {
-  local machine state machines='' commands=() taint=node.kubernetes.io/out-of-service
+  local machine uid='' is_up='' taints='' silent='' commands=() taint=node.kubernetes.io/out-of-service
   list_node_pods
   while IFS='|' read -r _ machine _; do
-    [[ -n $machine && "$machines " != *" $machine "* ]] || continue
-    # Without the right to read machines, the wait for the pods fails in place of this check.
-    state=$("${kubectl[@]}" get node "$machine" -o 'jsonpath={.status.conditions[?(@.type=="Ready")].status} {.spec.taints[*].key}' \
-      </dev/null 2>/dev/null) || continue
-    [[ $state != True* && $state != *"$taint"* ]] || continue
-    machines+=" $machine"
+    [[ -n $machine && "$silent " != *" $machine "* ]] || continue
+    read_object node "$machine" uid=.metadata.uid 'is_up=.status.conditions[?(@.type=="Ready")].status' 'taints=.spec.taints[*].key'
+    [[ -n $uid && $is_up != True && " $taints " != *" $taint "* ]] || continue
+    silent+=" $machine"
     commands+=("  $(advised taint node "$machine" "$taint=nodeshutdown:NoExecute")")
   done <<<"$listing"
-  [ -z "$machines" ] || fail 3 "pods of $cluster are on machines that don't answer, and may still run there:$machines" \
+  [ -n "$silent" ] || return 0
+  rescue_deleted_claims
+  fail 3 "pods of $cluster are on machines that don't answer, and may still run there:$silent" \
     'If these machines can come back, start them: that loses no write.' \
     'Otherwise make sure that they are off, tell Kubernetes so, and run this command again:' "${commands[@]}"
 }

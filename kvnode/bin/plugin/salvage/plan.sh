@@ -106,7 +106,7 @@ check_rights() {
   echo 'Checking your rights in Kubernetes.'
   for right in {list,create,update,patch,delete}' configmaps' 'patch '{kvclusters.kvorum.dev,persistentvolumes,secrets} 'list secrets' \
     {create,delete}' pods' 'get pods --subresource=log' {create,patch,delete}' persistentvolumeclaims' \
-    {get,list,patch,delete}' kvrestores.kvorum.dev'; do
+    {get,list,patch,delete}' kvrestores.kvorum.dev' {get,list}' nodes' 'list storageclasses'; do
     # shellcheck disable=SC2086 # a right has several words
     if is_denied $right; then missing+="${missing:+, }$right"; fi
   done

@@ -56,11 +56,15 @@ read_node_settings_of_spec() {
 # shellcheck disable=SC2016 # the pod's shell expands it
 pod_script='export KV_BACKUP_HEAP="${KV_BACKUP_HEAP:-$((MEMORY_BYTES / 2097152))m}"; exec kv "$@"'
 
-# salvage_spec CLAIM: of the pod that saves a node's claim, which it can only read.
+# A pod can only read a node's claim.
+node_mount='{name: node, mountPath: /node, readOnly: true}'
+node_volume() { echo "{name: node, persistentVolumeClaim: {claimName: $1, readOnly: true}}"; }
+
+# salvage_spec CLAIM: of the pod that saves a node's claim.
 salvage_spec() {
-  local scratch=/tmp mounts='{name: node, mountPath: /node, readOnly: true}' written=${claim:+data}
-  local volumes="{name: node, persistentVolumeClaim: {claimName: $1, readOnly: true}}"
+  local scratch=/tmp mounts=$node_mount written=${claim:+data} volumes
   local arguments='backup, salvage, --skip-empty, --id-file, /dev/termination-log, --data, /node/kvorum'
+  volumes=$(node_volume "$1")
   if [ -n "$scratch_claim" ]; then
     scratch=/scratch/copies written+=' scratch'
     mounts+=', {name: scratch, mountPath: /scratch}'

@@ -9,8 +9,7 @@ save_volumes() {
     [ -n "${volume_outcomes[i]}" ] || unsaved+=${unsaved:+,}${volume_claims[i]}
   done
   [ -z "$unsaved" ] || fail 3 "these claims may have data, and can't be mounted: ${unsaved//,/, }" \
-    "If their volumes are gone for good, add --leave-out=$unsaved to go on without their data." \
-    ${claim:+"If their machines run, but can't mount the claim $claim, name another target with --to or --claim."}
+    "If their volumes are gone for good, add --leave-out=$unsaved to go on without their data."
 }
 
 save_volume() {
@@ -20,7 +19,7 @@ save_volume() {
   create_target_claim
   run_pod "$(salvage_spec "$name")"
   case $pod_exit_code:$pod_result in
-    :*) return ;;
+    :*) check_volume_is_the_obstacle "$1"; return ;;
     0:empty | 0:[0-9]*) volume_outcomes[$1]=$pod_result ;;
   esac
   [ -n "${volume_outcomes[$1]}" ] ||

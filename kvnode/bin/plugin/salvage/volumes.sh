@@ -40,7 +40,7 @@ list_claims() {
   done
 }
 
-# Adds the volumes of all claims, and applies what the operator and the user have said about them.
+# Adds the volumes of all claims and the rescued ones, and applies what the operator and the user have said about them.
 list_volumes() {
   local row name volume deleted i claimed=''
   unbound_claims=''
@@ -53,6 +53,8 @@ list_volumes() {
     if [ -z "$deleted" ]; then volume_claims[i]=$name claimed+=" $volume "; fi
   done
   reported_empty=''
+  list_objects persistentvolumes "$(rescued_label)" .metadata.name
+  for volume in $listing; do volume_index "$volume" >/dev/null || add_volume '' "$volume" ''; done
   for ((i = 0; i < ${#volume_names[@]}; i++)); do
     if [[ -z ${volume_outcomes[i]} && $claimed != *" ${volume_names[i]} "* ]]; then volume_claims[i]=$(reading_claim "${volume_names[i]}"); fi
   done
@@ -102,15 +104,34 @@ forget_backups() {
 
 # Makes Kubernetes keep each volume when its claim is deleted. That includes the empty ones, and those that are left out.
 retain_volumes() {
-  local i policy
-  for ((i = 0; i < ${#volume_names[@]}; i++)); do
-    read_object persistentvolume "${volume_names[i]}" policy=.spec.persistentVolumeReclaimPolicy
-    case $policy in '' | Retain) continue ;; esac
-    change "the volume ${volume_names[i]} can't be retained" patch persistentvolume "${volume_names[i]}" --type=merge \
-      -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'
-    echo "The volume ${volume_names[i]} of ${volume_claims[i]} is retained."
+  local volume
+  for volume in ${volume_names[@]+"${volume_names[@]}"}; do retain_volume "$volume"; done
+}
+
+retain_volume() {
+  local policy='' holder=''
+  read_object persistentvolume "$1" policy=.spec.persistentVolumeReclaimPolicy holder=.spec.claimRef.name
+  case $policy in '' | Retain) return ;; esac
+  change "the volume $1 can't be retained" patch persistentvolume "$1" --type=merge -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'
+  echo "The volume $1 of $holder is retained."
+}
+
+# A claim that somebody has deleted stays only until its pod ends, and then Kubernetes deletes its volume. So this comes before any advice
+# that ends a pod. The label lets list_volumes find the volume after its claim has gone.
+rescue_deleted_claims() {
+  local row name volume deleted
+  list_claims
+  for row in $claim_rows; do
+    IFS='|' read -r name volume _ deleted <<<"$row"
+    [[ -n $volume && -n $deleted ]] || continue
+    ! has --dry-run || fail 3 "the claim $name is being deleted, and its volume would go as soon as its pod ends" \
+      "Leave its machine as it is, and run this command without --dry-run. That keeps the volume, and says what to do next."
+    retain_volume "$volume"
+    change "the volume $volume can't be labelled" label persistentvolume "$volume" "$(rescued_label)" --overwrite
   done
 }
+
+rescued_label() { echo "kvorum.dev/rescued=$bootstrap"; }
 
 # claim_volume INDEX: gives the volume a claim again if its own is deleted. Says why, and fails, if no pod can mount the volume.
 claim_volume() {

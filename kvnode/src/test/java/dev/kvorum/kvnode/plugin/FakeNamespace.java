@@ -51,7 +51,7 @@ final class FakeNamespace {
     }
 
     String kind() {
-      return words.get(1).replaceFirst("s?(\\.kvorum\\.dev)?$", "");
+      return words.get(1).replaceFirst("((?<=class)es|(?<!clas)s)?(\\.kvorum\\.dev)?$", "");
     }
 
     /** Empty if the call is about all objects that its selectors choose. */

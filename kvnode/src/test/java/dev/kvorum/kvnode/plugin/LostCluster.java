@@ -49,6 +49,9 @@ final class LostCluster {
   /** Whether the old nodes find a quorum when they run. */
   boolean hasQuorum;
 
+  /** The claims whose volumes always get the same folder. */
+  private final Set<String> fixedFolders = new HashSet<>();
+
   /** For each volume with data, how often it has been written. */
   private final Map<String, Integer> writes = new TreeMap<>();
 
@@ -59,6 +62,7 @@ final class LostCluster {
   private final String oldBootstrap;
   private final List<String> oldVolumes;
   private int volumes;
+  private boolean isGivenUp;
 
   LostCluster() {
     resource =
@@ -67,6 +71,10 @@ final class LostCluster {
     oldBootstrap = text(create("ConfigMap", "demo-bootstrap", "{}"), "/metadata/uid");
     create("KVRestore", "demo-initial", "{}");
     create("Node", "machine", READY);
+    create(
+        "StorageClass",
+        "standard",
+        "metadata: {annotations: {storageclass.kubernetes.io/is-default-class: 'true'}}");
     create("PersistentVolumeClaim", "data-demo-2-0", "{}"); // of the cluster "demo-2"
     secret =
         create(
@@ -90,6 +98,36 @@ final class LostCluster {
     kubernetes.merge(resource, "spec: {hibernate: false}");
   }
 
+  /** The storage does that by a setting that its StorageClass doesn't show. */
+  void nameFolderAfter(String claim) {
+    fixedFolders.add(claim);
+    kubernetes.merge(
+        kubernetes.find(VOLUME, volumeOf(claim)), "spec: {hostPath: {path: /%s}}", claim);
+  }
+
+  /** As the manual says it for new claims that have got old folders. */
+  void correctTheStorageAndDeleteTheNewClaims() {
+    fixedFolders.clear();
+    isGivenUp = true;
+    nodeClaims().forEach(claim -> kubernetes.delete(kubernetes.find(CLAIM, claim)));
+    nodePods().forEach(kubernetes::remove);
+    settle();
+    isGivenUp = false;
+  }
+
+  /** As microk8s does it. The machine is ready if it exists. */
+  void tie(String claim, String machine) {
+    kubernetes.merge(
+        kubernetes.find(VOLUME, volumeOf(claim)),
+        "spec: {nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [%s]}]}]}}}",
+        machine);
+  }
+
+  void addMachine(String name) {
+    kubernetes.merge(
+        create("Node", name, READY), "metadata: {labels: {kubernetes.io/hostname: %s}}", name);
+  }
+
   void settle() {
     IntStream.range(0, 8).forEach(_ -> step());
   }
@@ -104,7 +142,7 @@ final class LostCluster {
       assertNotNull(kubernetes.find(VOLUME, volume), "an old volume is deleted");
     }
     assertFalse(isDeleted(kubernetes.find(CLAIM, "data-demo-2-0")), "another cluster is hit");
-    for (String claim : isOld() ? List.<String>of() : nodeClaims()) {
+    for (String claim : isOld() || isGivenUp ? List.<String>of() : nodeClaims()) {
       ObjectNode found = kubernetes.find(CLAIM, claim);
       assertFalse(found != null && isDeleted(found), "a claim of the new cluster is deleted");
     }
@@ -181,10 +219,12 @@ final class LostCluster {
           "PersistentVolume",
           name,
           """
-          spec: {persistentVolumeReclaimPolicy: Delete, capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], claimRef: {name: %s}}
+          spec: {persistentVolumeReclaimPolicy: Delete, capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], claimRef: {name: %s},
+            hostPath: {path: /%s}}
           status: {phase: Bound}
           """,
-          name(claim));
+          name(claim),
+          fixedFolders.contains(name(claim)) ? name(claim) : name);
       kubernetes.merge(claim, "spec: {volumeName: %s}", name);
     } else if (text(volume, "/spec/claimRef/name").equals(name(claim))) {
       kubernetes.merge(volume, "status: {phase: Bound}");
@@ -193,10 +233,19 @@ final class LostCluster {
 
   private void release(ObjectNode volume) {
     if (text(volume, "/spec/persistentVolumeReclaimPolicy").equals("Delete")) {
+      assertFalse(hasOldData(name(volume)), "the folder of an old volume is erased");
       kubernetes.remove(volume);
     } else if (volume != null) {
       kubernetes.merge(volume, "status: {phase: Released}");
     }
+  }
+
+  private boolean hasOldData(String volume) {
+    return writes.keySet().stream().map(this::folderOf).anyMatch(folderOf(volume)::equals);
+  }
+
+  private String folderOf(String volume) {
+    return text(kubernetes.find(VOLUME, volume), "/spec/hostPath/path");
   }
 
   private void runPod(ObjectNode pod) {
@@ -208,7 +257,7 @@ final class LostCluster {
       kubernetes.remove(pod);
     } else if (arguments.isEmpty()) {
       writes.computeIfPresent(volumeOf(claims.getFirst()), (_, count) -> count + 1);
-    } else if (claims.stream().anyMatch(claim -> unmountable.contains(claim) || !isBound(claim))) {
+    } else if (!canMount(claims)) {
       kubernetes.merge(
           pod, "status: {phase: Pending, conditions: [{type: PodScheduled, status: 'False'}]}");
     } else if (!text(pod, "/status/phase").matches("Running|Succeeded|Failed")) {
@@ -217,9 +266,24 @@ final class LostCluster {
       if (arguments.contains("salvage")) {
         salvage(pod, claims.getFirst());
       } else {
-        end(pod, arguments.containsAll(decisions) ? 0 : 8, "");
+        end(pod, !arguments.contains("plan") || arguments.containsAll(decisions) ? 0 : 8, "");
       }
     }
+  }
+
+  private boolean canMount(List<String> claims) {
+    if (claims.stream().anyMatch(claim -> unmountable.contains(claim) || !isBound(claim))) {
+      return false;
+    }
+    List<String> machines =
+        claims.stream()
+            .flatMap(
+                claim -> kubernetes.find(VOLUME, volumeOf(claim)).findValues("values").stream())
+            .map(values -> values.get(0).asText())
+            .distinct()
+            .toList();
+    return machines.size() <= 1
+        && machines.stream().allMatch(name -> kubernetes.find("node", name) != null);
   }
 
   private void salvage(ObjectNode pod, String claim) {
@@ -256,6 +320,9 @@ final class LostCluster {
       List<String> empty = new ArrayList<>(nodeClaims());
       empty.removeIf(claim -> writes.containsKey(volumeOf(claim)) || claim.endsWith("-0"));
       report(hasQuorum ? NODES : 0, hasQuorum ? "Settled" : "QuorumLost", empty);
+    } else if (bootstrap() == null
+        && nodeClaims().stream().map(this::volumeOf).anyMatch(this::hasOldData)) {
+      report(0, "RecordLost", List.of());
     } else if (bootstrap() == null) {
       create(
           "ConfigMap", "demo-bootstrap", "metadata: {annotations: {kvorum.dev/awaits-restore: a}}");
@@ -271,6 +338,10 @@ final class LostCluster {
   private void restore() {
     assertNull(kubernetes.find("kvrestore", "demo-initial"), "the old KVRestore counts as done");
     create("KVRestore", "demo-initial", "status: {warnings: [a warning of the restore]}");
+    JsonNode preferred = resource.at("/spec/restoreFrom/salvage/prefer");
+    assertEquals(
+        decisions.stream().filter(option -> option.startsWith("--prefer")).sorted().toList(),
+        preferred.valueStream().map(id -> "--prefer=" + id.asText()).sorted().toList());
     String first = text(resource, "/spec/restoreFrom/backup");
     for (String id :
         (first + "," + text(resource, "/spec/restoreFrom/salvage/otherBackups")).split(",")) {

@@ -1,6 +1,9 @@
 package dev.kvorum.kvnode.plugin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.plugin.FakeNamespace.Call;
 import dev.kvorum.kvnode.plugin.FakeNamespace.Refusal;
@@ -19,12 +22,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** One run of the real {@code kubectl kv salvage}, whose calls of kubectl go to a LostCluster. */
 record SalvageRun(int code, String output, List<Call> calls) {
   private static final Path PLUGIN = Path.of("bin/kubectl-kv").toAbsolutePath();
   private static final Path STAND_IN =
       Path.of("src/test/resources/plugin/remote-kubectl.sh").toAbsolutePath();
+
+  private static final int CALLS_MAX = 2_000;
 
   /** What becomes of a call of kubectl. */
   enum Fate {
@@ -68,6 +75,28 @@ record SalvageRun(int code, String output, List<Call> calls) {
     }
   }
 
+  /** A run with {@code --yes}, in which Kubernetes answers each call. */
+  static SalvageRun of(LostCluster cluster, Path scratch, String... options) {
+    List<String> all = Stream.concat(Stream.of("--yes"), Stream.of(options)).toList();
+    return of(cluster, scratch, all, "", (_, _) -> Fate.ANSWERED);
+  }
+
+  SalvageRun assertEnded(int expectedCode, String pattern) {
+    assertEquals(expectedCode, code, output);
+    assertTrue(Pattern.compile(pattern).matcher(output).find(), output);
+    return this;
+  }
+
+  SalvageRun assertNoChange() {
+    assertEquals(List.of(), calls.stream().filter(Call::isChange).toList());
+    return this;
+  }
+
+  SalvageRun assertNotPrinted(String text) {
+    assertFalse(output.contains(text), output);
+    return this;
+  }
+
   private static List<Call> serve(
       ServerSocket server,
       Process process,
@@ -79,6 +108,7 @@ record SalvageRun(int code, String output, List<Call> calls) {
     while (process.isAlive()) {
       try (Socket socket = server.accept()) {
         Call call = read(new BufferedInputStream(socket.getInputStream()));
+        assertTrue(calls.size() < CALLS_MAX, "the command waits for ever");
         Fate fate = fates.apply(calls.size(), call);
         calls.add(call);
         String answer = fate == Fate.FAILS ? "1\0the connection was refused" : run(cluster, call);

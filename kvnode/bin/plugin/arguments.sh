@@ -100,25 +100,30 @@ has() {
 
 # take OPTION...: removes the option of these names from the words, and sets $value. Fails if it isn't given.
 take() {
-  local i name count=0 all=(${words[@]+"${words[@]}"}) all_roles=(${roles[@]+"${roles[@]}"})
-  words=() roles=() value=''
+  take_each "$@"
+  value=${values[0]:-}
+  [ ${#values[@]} -le 1 ] || fail 2 "$1 is given more than once"
+  [ ${#values[@]} = 1 ]
+}
+
+# take_each OPTION...: the same for an option that may be repeated. It sets the array $values.
+take_each() {
+  local i name all=(${words[@]+"${words[@]}"}) all_roles=(${roles[@]+"${roles[@]}"})
+  words=() roles=() values=()
   for ((i = 0; i < ${#all[@]}; i++)); do
     for name in "$@"; do
       case ${all_roles[i]}:${all[i]} in
-        "$name":*) value=${all[i]}; continue 2 ;;
-        option:"$name") ;;
-        option:"$name"=*) value=${all[i]#*=} ;;
-        option:-o?*) [ "$name" = -o ] || continue; value=${all[i]#-o} ;;
+        "$name":*) values[${#values[@]}-1]=${all[i]} ;;
+        option:"$name") values+=('') ;;
+        option:"$name"=*) values+=("${all[i]#*=}") ;;
+        option:-o?*) [ "$name" = -o ] || continue; values+=("${all[i]#-o}") ;;
         *) continue ;;
       esac
-      count=$((count + 1))
       continue 2
     done
     add_word "${all_roles[i]}" "${all[i]}"
   done
-  [ $count -le 1 ] || fail 2 "$1 is given more than once"
-  [ $count = 1 ] || return 1
-  [ -n "$value" ] || fail 2 "$1 needs a value"
+  for ((i = 0; i < ${#values[@]}; i++)); do [ -n "${values[i]}" ] || fail 2 "$1 needs a value"; done
 }
 
 # Puts an option before all words, and so before --.

@@ -42,6 +42,8 @@ Your decisions. The command stops and names the option when it needs one.
       --without-keyspace=NAME,...
                                Accept that these keyspaces can't be salvaged, such as dropped ones.
       --ignore-newer-backup    Restore the volumes although a regular backup has newer writes.
+      --prefer=ID              Take this volume's backup where the volumes can't prove which copy of
+                                 a shard is newer. It may be repeated.
       --restore=ID             Begin the new cluster with this regular backup in place of the volumes.
 
 The pods that read the volumes have the user, resources and placement of the nodes.
@@ -128,7 +130,7 @@ survey() {
 }
 
 say_that_options_are_late() {
-  has --to --claim --secret --ca-config-map --service-account --restore --incomplete --leave-out || return 0
+  has --to --claim --secret --ca-config-map --service-account --restore --incomplete --prefer --leave-out || return 0
   echo "The new cluster is formed, so options change nothing any more. To change its restore, see $by_hand#if-the-restore-fails"
 }
 
@@ -156,7 +158,7 @@ take_options() {
 }
 
 # The decisions of this run. Those of earlier runs are in the record, and end when a node runs again.
-given_left_out='' given_accepted='' given_backup=''
+given_left_out='' given_accepted='' given_preferred='' given_backup=''
 
 take_decisions() {
   local option
@@ -171,13 +173,24 @@ take_decisions() {
     given_left_out=${value//,/ }
     check_name --leave-out "${value//,/.}"
   fi
+  take_each --prefer
+  for value in ${values[@]+"${values[@]}"}; do
+    check_backup_id --prefer "$value"
+    given_preferred+=" $value"
+  done
   if take --restore; then
-    [[ $value == [0-9]* && $value != *[!0-9a-zA-Z-]* ]] || fail 2 "--restore can't be '$value'" "'kubectl kv backup list' shows the ids."
-    ! has --incomplete --ignore-newer-backup ||
-      fail 2 '--restore begins with a regular backup, and --incomplete and --ignore-newer-backup with the volumes' 'Give only one of them.'
+    check_backup_id --restore "$value"
+    ! chooses_volumes ||
+      fail 2 '--restore begins with a regular backup, and --incomplete, --ignore-newer-backup and --prefer with the volumes' \
+        'Give only one of them.'
     given_backup=$value
   fi
 }
+
+check_backup_id() { [[ $2 == [0-9]* && $2 != *[!0-9a-zA-Z-]* ]] || fail 2 "$1 can't be '$2'" "'kubectl kv backup list' shows the ids."; }
+
+# Whether an option of this run makes the new cluster begin with the volumes, and not with a regular backup.
+chooses_volumes() { has --incomplete --ignore-newer-backup || [ -n "$given_preferred" ]; }
 
 abort_salvage() {
   [ -n "$phase" ] || fail 3 "no salvage of $cluster has begun"

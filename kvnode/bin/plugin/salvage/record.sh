@@ -12,14 +12,15 @@ phase=''
 old_bootstrap=''       # the uid of the old cluster's bootstrap record
 stopped_at=''          # the state of the StatefulSet in which the volumes are salvaged; see read_stateful_set
 accepted=''            # the options of 'kv backup plan' by which the user has accepted a loss
+preferred=''           # the ids of the volumes' backups that the user has named with --prefer
 chosen_backup=''       # the regular backup that the user prefers to the volumes
 backups=''             # the ids that restoreFrom gets, with commas between them
 former_restore_from='' # as JSON
 tokens=''              # SECRET:START for each Secret of a KVUser; see token_start
 made_claim=''          # the claim that this command has created for the backups
 
-recorded_variables='phase old_bootstrap stopped_at accepted chosen_backup backups former_restore_from tokens made_claim url claim secret ca
-  account option_scratch option_image option_pull_secret option_run_as option_requests option_limits'
+recorded_variables='phase old_bootstrap stopped_at accepted preferred chosen_backup backups former_restore_from tokens made_claim url claim
+  secret ca account option_scratch option_image option_pull_secret option_run_as option_requests option_limits'
 
 read_record() {
   local name fields=() rows='' volume outcome

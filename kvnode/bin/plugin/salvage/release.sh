@@ -32,19 +32,20 @@ release_secrets() {
 
 # restoreFrom has no effect on the old cluster. It is set first, so that whoever wakes the cluster from now on can't form an empty one.
 name_backups() {
-  local first=${backups%%,*} others='' incomplete=false salvage='' target='' at=.spec.restoreFrom
-  local got_first='' got_others='' got_incomplete='' got_url='' got_claim=''
+  local first=${backups%%,*} others='' incomplete=false prefer='' salvage='' target='' at=.spec.restoreFrom
+  local got_first='' got_others='' got_incomplete='' got_prefer='' got_url='' got_claim=''
   [[ $backups != *,* ]] || others=${backups#*,}
   if [ -z "$chosen_backup" ]; then
     [[ "$accepted " != *' --incomplete '* ]] || incomplete=true
-    salvage=", salvage: {incomplete: $incomplete${others:+, otherBackups: $(quoted "$others")}}"
+    prefer=${preferred# }
+    salvage=", salvage: {incomplete: $incomplete${others:+, otherBackups: $(quoted "$others")}${prefer:+, prefer: [${prefer// /, }]}}"
   fi
   target="${url:+url: $(quoted "$url")}${claim:+claimName: $(quoted "$claim")}${secret:+, secretName: $(quoted "$secret")}"
   target+="${ca:+, caConfigMap: $(quoted "$ca")}${account:+, serviceAccountName: $(quoted "$account")}"
   set_restore_from "{backup: $(quoted "$first"), target: {$target}$salvage}"
   read_object kvclusters.kvorum.dev "$cluster" "got_first=$at.backup" "got_others=$at.salvage.otherBackups" \
-    "got_incomplete=$at.salvage.incomplete" "got_url=$at.target.url" "got_claim=$at.target.claimName"
-  [ "$got_first|$got_others|${got_incomplete:-false}|$got_url|$got_claim" = "$first|$others|$incomplete|$(target_text)" ] ||
+    "got_incomplete=$at.salvage.incomplete" "got_prefer=$at.salvage.prefer[*]" "got_url=$at.target.url" "got_claim=$at.target.claimName"
+  [ "$got_first|$got_others|${got_incomplete:-false}|$got_prefer|$got_url|$got_claim" = "$first|$others|$incomplete|$prefer|$(target_text)" ] ||
     fail 3 "Kubernetes has not stored spec.restoreFrom of $cluster as it was sent" \
       'Upgrade the operator and its CRDs: docs/operate/upgrading.md#on-kubernetes'
 }

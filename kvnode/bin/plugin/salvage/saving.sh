@@ -75,13 +75,14 @@ check_backups() {
   ids=${chosen_backup:-${ids# }}
   [ -n "$ids" ] || fail 3 "no volume of $cluster has data" "$other" "$back"
   for word in $ids $accepted; do arguments+=", $(quoted "$word")"; done
+  [ -n "$chosen_backup" ] || for word in $preferred; do arguments+=", --prefer=$word"; done
   echo 'Checking what the new cluster will have:'
   run_pod "$(pod_spec read "$pod_script" "$arguments, --in, $(target_place)")"
   case $pod_exit_code in
     0) ;;
     '') fail 3 "the backups in $(describe_target) can't be checked" ;;
-    8) fail 3 'the new cluster would lack data, and only you can decide whether that is acceptable' \
-      'To accept it, run this command again with the options that are named above.' "$other" "$back" ;;
+    8) fail 3 'the new cluster may lack data, and only you can decide what is acceptable' \
+      'To decide, run this command again with the options that are named above.' "$other" "$back" ;;
     *) fail_in_pod "these backups can't be restored: $ids" 'To go on without the backup of a claim, add --leave-out=CLAIM.' "$back" ;;
   esac
   [ -n "$backups" ] || read_object kvclusters.kvorum.dev "$cluster" former_restore_from=.spec.restoreFrom

@@ -73,7 +73,21 @@ apply_decisions() {
   for option in $given_accepted; do
     [[ "$accepted " == *" $option "* ]] || accepted+=" $option"
   done
-  if has --incomplete --ignore-newer-backup; then chosen_backup=''; else chosen_backup=${given_backup:-$chosen_backup}; fi
+  if chooses_volumes; then chosen_backup=''; else chosen_backup=${given_backup:-$chosen_backup}; fi
+  apply_preferences
+}
+
+# A preference ends when its volume is left out, or is salvaged again.
+apply_preferences() {
+  local id all=$preferred$given_preferred
+  preferred=''
+  for id in $all; do
+    if [[ " ${volume_outcomes[*]:-} " == *" $id "* ]]; then
+      [[ "$preferred " == *" $id "* ]] || preferred+=" $id"
+    elif [[ "$given_preferred " == *" $id "* ]]; then
+      fail 2 "no volume is salvaged as backup $id, so it can't be preferred" "This shows their backups: $(advised_salvage --dry-run)"
+    fi
+  done
 }
 
 forget_decisions() {
@@ -81,7 +95,7 @@ forget_decisions() {
   for ((i = 0; i < ${#volume_names[@]}; i++)); do
     if [ "${volume_outcomes[i]}" = left-out ]; then volume_outcomes[i]=''; fi
   done
-  accepted='' chosen_backup=''
+  accepted='' preferred='' chosen_backup=''
 }
 
 # A node has run, or may: its volume can have changed, and the user has decided on another situation.

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.IntConsumer;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -37,8 +36,9 @@ class SalvageCommandTest {
   @Test
   void itShowsItsPlanAsksAndRestoresAllVolumes() {
     SalvageRun run = SalvageRun.of(cluster, scratch, List.of(), "demo\n", NO_FAULT);
-    assertEnded(run, 0, "(?s)data-demo-0 .* may have data.*data-demo-1 .* empty.*created with 3Gi");
-    assertEnded(run, 0, "(?s)type the name.*Warning: a warning of the restore.*patch pv volume-");
+    run.assertEnded(0, "(?s)data-demo-0 .* may have data.*data-demo-1 .* empty.*created with 3Gi");
+    run.assertEnded(0, "(?s)type the name.*Warning: a warning of the restore.*patch pv volume-");
+    run.assertEnded(0, "still shows .*salvage-by-hand.md#delete-the-old-volumes");
     cluster.assertSalvaged();
     assertFalse(cluster.resource.get("spec").has("restoreFrom"));
     assertChangesNothing(0, "has finished earlier", "--yes");
@@ -77,7 +77,7 @@ class SalvageCommandTest {
     assertStops("add --leave-out=data-demo-0 ", "--leave-out=data-demo-3");
     assertStops("only you can decide", "--leave-out=data-demo-0");
     assertStops("only you can decide", "--incomplete");
-    assertEnded(run(NO_FAULT, "--without-keyspace=gone"), 0, "serves again");
+    run(NO_FAULT, "--without-keyspace=gone").assertEnded(0, "serves again");
     cluster.assertSalvaged(3);
   }
 
@@ -89,7 +89,33 @@ class SalvageCommandTest {
     assertChangesNothing(0, "data-demo-3 .* may have data", "--dry-run", "--forget-options");
     assertChangesNothing(2, "only one of them", "--incomplete", "--restore=20270101T000000Z-0000");
     SalvageRun run = run(NO_FAULT, "--incomplete");
-    assertEnded(run, 0, "(?s)patch pv volume-2 volume-3 volume-4 volume-6 .*left out.*: volume-5");
+    run.assertEnded(0, "(?s)patch pv volume-2 volume-3 volume-4 volume-6 .*left out.*: volume-5");
+    cluster.assertSalvaged(3);
+  }
+
+  @Test
+  void thePreferredBackupsReachThePlanAndTheRestore() {
+    String first = "--prefer=20270105T000000Z-0000";
+    String second = "--prefer=20270105T000000Z-0001";
+    cluster.decisions.addAll(List.of(first, second));
+    assertStops("only you can decide");
+    assertChangesNothing(2, "no volume is salvaged as", "--yes", "--prefer=20270101T000000Z-0000");
+    assertChangesNothing(2, "only one of them", first, "--restore=20270101T000000Z-0000");
+    assertChangesNothing(0, "(?s)prefer .*0000.*prefer .*0001", "--dry-run", first, second);
+    assertStops("only you can decide", first);
+    assertStops("only you can decide", "--forget-options", second);
+    run(NO_FAULT, first).assertEnded(0, "serves again");
+    cluster.assertSalvaged();
+  }
+
+  @Test
+  void aPreferenceEndsWithItsBackup() {
+    cluster.decisions.add("--incomplete");
+    assertStops("only you can decide");
+    assertStops("only you can decide", "--prefer=20270105T000000Z-0000");
+    SalvageRun run = run(NO_FAULT, "--leave-out=data-demo-3", "--incomplete");
+    run.assertEnded(0, "serves again");
+    assertFalse(run.calls().stream().anyMatch(call -> (call + call.input()).contains("--prefer")));
     cluster.assertSalvaged(3);
   }
 
@@ -101,7 +127,7 @@ class SalvageCommandTest {
     cluster.create("PersistentVolumeClaim", "room", "{}");
     assertStops("in another place", "--to=s3://other", "--limits=memory=4Gi", "--scratch=room");
     SalvageRun run = run(NO_FAULT, "--claim=backups", "--incomplete");
-    assertEnded(run, 0, "because the target has changed");
+    run.assertEnded(0, "because the target has changed");
     assertTrue(
         run.calls().stream()
             .map(Call::input)
@@ -138,7 +164,7 @@ class SalvageCommandTest {
     assertStops("only you can decide", "--leave-out=data-demo-3");
     cluster.wake();
     cluster.settle();
-    assertEnded(run(NO_FAULT, "--incomplete"), 0, "salvaged again");
+    run(NO_FAULT, "--incomplete").assertEnded(0, "salvaged again");
     cluster.assertSalvaged();
   }
 
@@ -147,7 +173,7 @@ class SalvageCommandTest {
     cluster.decisions.add("--incomplete");
     assertStops("only you can decide");
     wakeForAMoment();
-    assertEnded(run(NO_FAULT, "--incomplete"), 0, "salvaged again");
+    run(NO_FAULT, "--incomplete").assertEnded(0, "salvaged again");
     cluster.assertSalvaged();
   }
 
@@ -161,7 +187,7 @@ class SalvageCommandTest {
               }
               return Fate.ANSWERED;
             });
-    assertEnded(run, 3, "has the reclaim policy Delete again");
+    run.assertEnded(3, "has the reclaim policy Delete again");
     assertTrue(cluster.hasAllOldClaims());
   }
 
@@ -185,10 +211,10 @@ class SalvageCommandTest {
           boolean isReleased = run(fate(at, Fate.KILLS)).calls().stream().anyMatch(this::releases);
           SalvageRun abort = SalvageRun.of(cluster, scratch, List.of("--abort"), "", NO_FAULT);
           if (isReleased) {
-            assertEnded(abort, 3, "can't be woken");
+            abort.assertEnded(3, "can't be woken");
             finish();
           } else {
-            assertEnded(abort, 0, "start again");
+            abort.assertEnded(0, "start again");
             cluster.assertAwake();
           }
         });
@@ -282,7 +308,7 @@ class SalvageCommandTest {
 
   private void finish() {
     cluster.settle();
-    assertEnded(run(NO_FAULT), 0, "What remains to do");
+    run(NO_FAULT).assertEnded(0, "What remains to do");
     cluster.assertSalvaged();
   }
 
@@ -292,19 +318,14 @@ class SalvageCommandTest {
   }
 
   private void assertStops(String pattern, String... options) {
-    assertEnded(run(NO_FAULT, options), 3, "(?s)" + pattern + ".*--abort");
+    run(NO_FAULT, options).assertEnded(3, "(?s)" + pattern + ".*--abort");
     assertTrue(cluster.hasAllOldClaims());
   }
 
   private void assertChangesNothing(int code, String pattern, String... options) {
     cluster.settle();
-    SalvageRun run = SalvageRun.of(cluster, scratch, List.of(options), "yes\n", NO_FAULT);
-    assertEnded(run, code, pattern);
-    assertEquals(List.of(), run.calls().stream().filter(Call::isChange).toList());
-  }
-
-  private static void assertEnded(SalvageRun run, int code, String pattern) {
-    assertEquals(code, run.code(), run.output());
-    assertTrue(Pattern.compile(pattern).matcher(run.output()).find(), run.output());
+    SalvageRun.of(cluster, scratch, List.of(options), "yes\n", NO_FAULT)
+        .assertEnded(code, pattern)
+        .assertNoChange();
   }
 }

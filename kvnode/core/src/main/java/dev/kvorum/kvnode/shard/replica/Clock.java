@@ -83,7 +83,7 @@ public interface Clock {
 
         @Override
         public long sleptNanos() {
-          return SystemSleep.nanos();
+          return SystemSleep.OF_MACHINE.nanos();
         }
       };
 }

@@ -110,7 +110,7 @@ public final class LmdbTables implements TableLibrary {
 
   private static long mapBytes(Path directory) {
     try {
-      return AddressSpace.canSpare(MAP_BYTES_MAX)
+      return AddressSpace.OF_PROCESS.canSpare(MAP_BYTES_MAX)
           ? MAP_BYTES_MAX
           : Math.min(Files.getFileStore(directory).getTotalSpace(), MAP_BYTES_MAX);
     } catch (IOException e) {

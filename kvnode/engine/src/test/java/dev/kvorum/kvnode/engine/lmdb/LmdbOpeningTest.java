@@ -57,7 +57,7 @@ class LmdbOpeningTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void theMapDoesNotEndWithAVolumeThatMayGrow() throws IOException {
-    assumeTrue(AddressSpace.canSpare(1L << 40));
+    assumeTrue(AddressSpace.OF_PROCESS.canSpare(1L << 40));
     filled().close();
     try (var _ = new LmdbTables().open(folder)) {
       String map =
@@ -70,14 +70,24 @@ class LmdbOpeningTest {
     }
   }
 
+  /** The files are as gVisor has them: {@code stat} doesn't tell where the stack is. */
   @ParameterizedTest
   @CsvSource({"47, 33, true", "47, 46, false", "39, 33, false"})
-  void largeMapsLeaveHalfOfTheAddresses(int allBits, int usedBits, boolean isSpared) {
-    String stat =
-        "7 (a) b) S"
-            + " 0".repeat(19)
-            + " %d 0 0 0 0 %d 0".formatted(1L << usedBits, 1L << allBits);
-    assertEquals(isSpared, AddressSpace.canSpare(256L << 30, stat));
+  void largeMapsLeaveHalfOfTheAddresses(int allBits, int usedBits, boolean isSpared)
+      throws IOException {
+    Files.writeString(
+        folder.resolve("stat"),
+        "7 (a) b) S" + " 0".repeat(19) + " %d 0 0 0 0 0 0".formatted(1L << usedBits));
+    long end = 1L << allBits;
+    Files.writeString(
+        folder.resolve("maps"),
+        """
+        00400000-00401000 r-xp 00000000 00:0e 73 /opt/java-25/bin/java
+        %x-%x rw-p 00000000 00:00 0 [stack]
+        ffffffffff600000-ffffffffff601000 r-xp 00000000 00:00 0 [vsyscall]
+        """
+            .formatted(end - (8 << 20), end));
+    assertEquals(isSpared, new AddressSpace(folder).canSpare(256L << 30));
   }
 
   private RandomAccessFile filled() throws IOException {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.kvnode.engine.Shortages;
 import dev.kvorum.kvnode.raft.Invariant;
 import dev.kvorum.kvnode.shard.route.CarrierThreads;
 import dev.kvorum.kvnode.system.ProcessLimits;
@@ -74,8 +75,11 @@ public final class NodeThreads {
   /** Ends the process, also if the failure can't be logged. */
   public static void halt(Thread thread, Throwable failure) {
     try {
+      String advice = Shortages.isOfThreads(failure) ? "; " + ProcessLimits.MORE_THREADS : "";
       LOG.log(
-          System.Logger.Level.ERROR, thread.getName() + " failed: the node stops at once", failure);
+          System.Logger.Level.ERROR,
+          thread.getName() + " failed: the node stops at once" + advice,
+          failure);
     } finally {
       Runtime.getRuntime().halt(EXIT_CODE);
     }

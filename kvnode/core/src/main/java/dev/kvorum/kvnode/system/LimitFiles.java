@@ -37,7 +37,10 @@ record LimitFiles(Path root) {
     return lowest;
   }
 
-  /** The groups above it limit a group, too. A container may see only its own one, at the top. */
+  /**
+   * The groups above it limit a group, too. A container may see only its own one, at the top. It
+   * then can't read the kubelet's {@code podPidsLimit}, which is set on the group of its pod.
+   */
   private static int threadsOfGroup(Path top, String path) {
     int lowest = NO_LIMIT;
     // Other characters are no valid path in each locale, and systemd escapes them anyway.

@@ -22,7 +22,7 @@ public record ProcessLimits(int openFiles, int threads) {
 
   public static final String MORE_THREADS =
       "raise the limit of threads to 4096 (TasksMax= and LimitNPROC= in a systemd unit, ulimit -u"
-          + " in a shell, --pids-limit for a container)";
+          + " in a shell, --pids-limit for a container, the kubelet's podPidsLimit on Kubernetes)";
 
   /** The JVM keeps each jar open. */
   private static final int FILES_OF_JVM = 192;

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.JavaProcess;
 import java.io.IOException;
@@ -28,6 +29,19 @@ class NodeThreadsTest {
         3, carriers("-XX:ActiveProcessorCount=1", "-Djdk.virtualThreadScheduler.parallelism=3"));
   }
 
+  /** A container can't read its pod's limit of threads, so no warning has come before. */
+  @Test
+  void aNodeThatEndsForLackOfAThreadNamesTheLimitOfKubernetes() throws IOException {
+    Process process =
+        JavaProcess.of(List.of(), ProgramWithoutThread.class.getName(), List.of())
+            .redirectErrorStream(true)
+            .start();
+    try (var out = process.getInputStream()) {
+      String log = new String(out.readAllBytes(), StandardCharsets.UTF_8);
+      assertTrue(log.contains("podPidsLimit"), log);
+    }
+  }
+
   private static int carriers(String... flags) throws IOException {
     Process process =
         JavaProcess.of(List.of(flags), Program.class.getName(), List.of())
@@ -47,6 +61,16 @@ class NodeThreadsTest {
       NodeThreads.setCarrierCount();
       System.out.println(
           ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class).getParallelism());
+    }
+  }
+
+  static final class ProgramWithoutThread {
+
+    private ProgramWithoutThread() {}
+
+    public static void main(String[] args) {
+      NodeThreads.halt(
+          Thread.currentThread(), new OutOfMemoryError("unable to create native thread"));
     }
   }
 }

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.kvnode.cli.Typed;
+import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.StoredValue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -16,6 +18,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -127,6 +130,34 @@ class BucketRulesTest {
   }
 
   @Test
+  void lookingAtABackupKeepsNoneOfItsPartsOutOfTheArchive() throws IOException {
+    bucket.storageClass = ModelBucket.TIERING;
+    String id = create();
+    bucket.accessed.clear();
+    assertEquals(List.of("verified"), listed("state"));
+    create("--keep=5");
+
+    archivePartsThatWereNotRead(id);
+
+    assertEquals(List.of("archived", "verified"), listed("state"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"larger", "smaller"})
+  void aBackupIsArchivedAlthoughOneOfItsKeyspacesIsStillRead(String keyspace) throws IOException {
+    bucket.storageClass = ModelBucket.TIERING;
+    cluster.create("larger", true, randomRow(300_000));
+    cluster.create("smaller", true, randomRow(200_000));
+    String id = create();
+    bucket.accessed.clear();
+    kv(0, "cat", id, "--keyspace=" + keyspace);
+
+    archivePartsThatWereNotRead(id);
+
+    assertEquals(List.of("archived"), listed("state"));
+  }
+
+  @Test
   void aBackupStaysWhileTheContentOfItsIncrementIsUnknown() throws IOException {
     String base = create();
     archive(Archived.ALL, List.of(create("--incremental")));
@@ -228,6 +259,17 @@ class BucketRulesTest {
         key -> key.matches(files.files) && ids.contains(BackupName.ofFile(key).orElseThrow().id());
   }
 
+  private void archivePartsThatWereNotRead(String id) {
+    Set<String> read = Set.copyOf(bucket.accessed);
+    bucket.isArchived = key -> key.contains(id) && key.endsWith("gz") && !read.contains(key);
+  }
+
+  private static Map<String, BackupRow> randomRow(int valueBytes) {
+    var value = new byte[valueBytes];
+    new SplittableRandom(valueBytes).nextBytes(value);
+    return Map.of("k", new BackupRow("k".getBytes(UTF_8), value, 1, StoredValue.NEVER));
+  }
+
   private long warningsOfAnUnconfirmedEncryption() throws IOException {
     PrintStream original = System.err;
     var said = new ByteArrayOutputStream();
@@ -252,7 +294,10 @@ class BucketRulesTest {
   }
 
   private Typed kv(int exitCode, String verb, String... options) {
-    List<String> words = new ArrayList<>(List.of("backup", verb, "--json"));
+    List<String> words = new ArrayList<>(List.of("backup", verb));
+    if (!verb.equals("cat")) {
+      words.add("--json");
+    }
     if (verb.equals("create")) {
       cluster.write("a", "k" + clock.get(), false);
       words.addAll(List.of("--to=s3://backups", cluster.admin()));

@@ -11,17 +11,27 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The bucket {@code backups} in memory, with rules that a test can turn on. */
 final class ModelBucket implements HttpHandler {
+  static final String TIERING = "INTELLIGENT_TIERING";
+
   private static final String ENCRYPTION = "x-amz-server-side-encryption";
   private static final int PAGE_ENTRIES = 10;
 
   final Map<String, byte[]> objects = new ConcurrentHashMap<>();
   volatile Predicate<String> isArchived = _ -> false;
+
+  /** The storage class of all objects. */
+  volatile String storageClass = "GLACIER";
+
+  /** The objects that were read, wholly or in part. Intelligent-Tiering doesn't archive them. */
+  final Set<String> accessed = ConcurrentHashMap.newKeySet();
+
   volatile Comparator<String> order = Comparator.naturalOrder();
   volatile String region = "us-east-1";
   volatile int wrongRegionStatus = 301;
@@ -42,17 +52,34 @@ final class ModelBucket implements HttpHandler {
       } else if (exchange.getRequestMethod().equals("DELETE")) {
         objects.remove(key);
         exchange.sendResponseHeaders(204, -1);
+      } else if (exchange.getRequestMethod().equals("HEAD")) {
+        head(exchange, key);
       } else if (key.isEmpty()) {
         list(exchange);
       } else if (!objects.containsKey(key)) {
         refuse(exchange, 404, "NoSuchKey");
       } else if (isArchived.test(key)) {
         refuse(exchange, 403, "InvalidObjectState");
-      } else if (header(exchange, "Range").equals("bytes=0-0")) {
-        answer(exchange, 206, new byte[] {objects.get(key)[0]});
       } else {
-        answer(exchange, 200, objects.get(key));
+        get(exchange, key);
       }
+    }
+  }
+
+  private void head(HttpExchange exchange, String key) throws IOException {
+    exchange.getResponseHeaders().add("x-amz-storage-class", storageClass);
+    if (storageClass.equals(TIERING) && isArchived.test(key)) {
+      exchange.getResponseHeaders().add("x-amz-archive-status", "ARCHIVE_ACCESS");
+    }
+    exchange.sendResponseHeaders(objects.containsKey(key) ? 200 : 404, -1);
+  }
+
+  private void get(HttpExchange exchange, String key) throws IOException {
+    accessed.add(key);
+    if (header(exchange, "Range").equals("bytes=0-0")) {
+      answer(exchange, 206, new byte[] {objects.get(key)[0]});
+    } else {
+      answer(exchange, 200, objects.get(key));
     }
   }
 

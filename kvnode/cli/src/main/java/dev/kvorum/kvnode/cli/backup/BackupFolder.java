@@ -16,6 +16,9 @@ record BackupFolder(BackupTarget target, Optional<BackupKey> key, BackupName nam
   static final String MANIFEST = "manifest.json";
   static final String VERIFIED = "verified.json";
 
+  /** Amazon's Intelligent-Tiering archives no smaller object. */
+  private static final long TIERED_BYTES_MIN = 128_000;
+
   Manifest.Part write(String file, byte[] plain) throws IOException {
     byte[] stored = key.map(found -> found.encrypt(name.path(file), plain)).orElse(plain);
     target.put(name.path(file), stored);
@@ -64,13 +67,25 @@ record BackupFolder(BackupTarget target, Optional<BackupKey> key, BackupName nam
     }
   }
 
-  /** A lifecycle rule may leave small objects alone, so this tries the largest part. */
+  /**
+   * A lifecycle rule may leave small objects alone, so this tries the largest part. It also tries
+   * the largest part of each other keyspace: Intelligent-Tiering archives the objects that nobody
+   * has read for months, and a restore may have read only one keyspace.
+   */
   boolean hasArchivedParts(Manifest manifest) throws IOException {
-    Optional<Manifest.Part> largest =
+    Comparator<Manifest.Part> bySize = Comparator.comparingLong(Manifest.Part::bytes);
+    List<Manifest.Part> largest =
         manifest.keyspaces().stream()
-            .flatMap(contents -> contents.parts().stream())
-            .max(Comparator.comparingLong(Manifest.Part::bytes));
-    return largest.isPresent() && target.isArchived(name.path(largest.get().name()));
+            .flatMap(contents -> contents.parts().stream().max(bySize).stream())
+            .sorted(bySize.reversed())
+            .toList();
+    for (Manifest.Part part : largest) {
+      boolean isWorthTrying = part.equals(largest.getFirst()) || part.bytes() >= TIERED_BYTES_MIN;
+      if (isWorthTrying && target.isArchived(name.path(part.name()))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void checkKey(Optional<String> needed) {

@@ -20,11 +20,13 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ServiceClientConfiguration;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
 import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.StorageClass;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /**
@@ -76,8 +78,11 @@ record S3Target(S3Client client, String bucket, String prefix, ServerSideEncrypt
   }
 
   /**
-   * Reads one byte. The storage class doesn't tell: an archived object may have a restored copy,
-   * and some stores serve their coldest class at once.
+   * Doesn't read an object of the class Intelligent-Tiering. Each read would keep that object out
+   * of the archive, while the store archives the other parts of its backup.
+   *
+   * <p>Of any other object it reads one byte, because the class doesn't tell: an archived object
+   * may have a restored copy, and some stores serve their coldest class at once.
    */
   @Override
   public boolean isArchived(String path) throws IOException {
@@ -85,6 +90,11 @@ record S3Target(S3Client client, String bucket, String prefix, ServerSideEncrypt
         "reading " + path,
         () -> {
           try {
+            HeadObjectResponse head =
+                client.headObject(request -> request.bucket(bucket).key(prefix + path));
+            if (head.storageClass() == StorageClass.INTELLIGENT_TIERING) {
+              return head.archiveStatus() != null;
+            }
             client.getObject(
                 request -> request.bucket(bucket).key(prefix + path).range("bytes=0-0"),
                 (_, body) -> body.read());

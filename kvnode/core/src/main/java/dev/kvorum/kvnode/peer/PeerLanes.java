@@ -31,6 +31,7 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
   private volatile Optional<PeerFinder> peerFinder = Optional.empty();
   private volatile SuspensionStore suspensionStore = SuspensionStore.NONE;
   private volatile Optional<PeerAdmissionPoller> admissionPoller = Optional.empty();
+  private volatile boolean isAccepting;
 
   private PeerLanes(
       PeerSettings settings,
@@ -76,6 +77,7 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
 
   @Override
   public void accept() {
+    isAccepting = true;
     accepting.start();
   }
 
@@ -329,8 +331,20 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
     acceptor.suspend();
   }
 
-  /** The addresses to ask whether this node may take part, each with its node. */
+  /**
+   * The addresses to ask whether this node may take part, each with its node. There are none until
+   * {@link #accept}. Otherwise:
+   *
+   * <ol>
+   *   <li>A node starts suspended, and asks before it enforces its feature level.
+   *   <li>Its hellos lack its running time, so the others refuse it as an old copy.
+   *   <li>The node gives its sound disk up.
+   * </ol>
+   */
   private Map<PeerAddress, Long> addressesToPoll() {
+    if (!isAccepting) {
+      return Map.of();
+    }
     Map<PeerAddress, Long> places = new HashMap<>();
     for (long node : local.membership().nodesToPoll()) {
       Optional.ofNullable(links.get(node))

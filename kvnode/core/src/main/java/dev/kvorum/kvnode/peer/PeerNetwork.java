@@ -12,9 +12,10 @@ import java.util.UUID;
 public interface PeerNetwork extends Peers, AddressBook, JoinTransport {
 
   /**
-   * Accepts connections from now on. To be called once, after this node has read from its disk
-   * whether it is suspended, and the cluster map if it has one. Otherwise a suspended node would
-   * show others its new boot too early, and removed nodes would be let in.
+   * Accepts connections from now on, and lets a suspended node poll the others. To be called once,
+   * after this node has read from its disk its feature level, its running times, whether it is
+   * suspended, and the cluster map if it has one. Otherwise a suspended node would show others its
+   * new boot too early, and removed nodes would be let in.
    */
   void accept();
 

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.peer;
 
 import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.tls.LiveTls;
 import java.io.IOException;
@@ -51,7 +52,7 @@ final class TestPeer implements PeerEvents, AutoCloseable {
             peerIdentity,
             new PeerAddress("127.0.0.1", 0),
             "",
-            1,
+            FeatureLevel.NEWEST,
             limits,
             tls,
             HeapBudget.ofThisJvm());

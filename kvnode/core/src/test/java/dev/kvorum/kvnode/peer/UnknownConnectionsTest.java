@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.log.PeerTimes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -11,6 +13,7 @@ import java.net.SocketTimeoutException;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
@@ -236,6 +239,38 @@ class UnknownConnectionsTest {
       again.lanes().useSuspensionStore(new Mark(5));
       again.lanes().accept();
       assertEquals(5, HelloCodec.hello(ScriptedPeer.read(early)).self().boot());
+    }
+  }
+
+  /** Otherwise it shows a running time of 0, and gives its sound disk up as an old copy. */
+  @Test
+  void aNodeThatStartsSuspendedAsksNobodyBeforeItEnforcesItsLevel() throws InterruptedException {
+    var asked = new Semaphore(0);
+    try (var one = TestPeer.start(1);
+        var two = TestPeer.start(2);
+        var again = TestPeer.begin(TestPeer.member(3, 12), TestPeer.LIMITS, TestPeer.ECHO)) {
+      var times = new PeerTimes(600, 600);
+      for (TestPeer peer : List.of(one, two)) {
+        peer.lanes().runningTimes().saved(Map.of(3L, times));
+        again.lanes().runningTimes().saved(Map.of(peer.node(), times));
+      }
+      again.among(1L, 2L, 3L).lanes().useSuspensionStore(new Mark(5));
+      again
+          .lanes()
+          .startPeerFinder(
+              () -> {
+                asked.release();
+                return List.of(one.address(), two.address());
+              });
+      asked.acquire(3); // the finder alone needs two seconds, in which the poller has eight rounds
+
+      again.lanes().requireLevel(FeatureLevel.RUNNING_TIMES);
+      again.lanes().accept();
+
+      Await.until(
+          "a majority has decided",
+          () -> !again.lanes().isSuspended() || again.events().contains("outdated"));
+      assertEquals(List.of(), again.events());
     }
   }
 

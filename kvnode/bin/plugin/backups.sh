@@ -83,7 +83,8 @@ take_list_options() {
 list_in_pod() {
   local code found
   # The list needs no right to read claims. Without that right, a missing claim shows in the Events of the pod.
-  if [ -n "$claim" ] && found=$("${kubectl[@]}" get persistentvolumeclaim "$claim" --ignore-not-found -o name 2>/dev/null) && [ -z "$found" ]; then
+  if [ -n "$claim" ] && found=$("${kubectl[@]}" get persistentvolumeclaim "$claim" --ignore-not-found -o name 2>/dev/null) &&
+    [ -z "$found" ]; then
     fail 3 "this namespace has no claim $claim" "'kubectl get pv' shows whether its volume is left: docs/operate/kubernetes-restore.md#backups-on-a-volume"
   fi
   create_listing_pod

@@ -84,10 +84,11 @@ claims() {
 
 events() {
   local row='{.involvedObject.kind}|{.involvedObject.name}|{.involvedObject.uid}|{.metadata.creationTimestamp} {.type} {.reason}'
-  row+=' {.involvedObject.kind}/{.involvedObject.name} (count {.count}, last {.lastTimestamp}): {.message}'
+  row+=' {.involvedObject.kind}/{.involvedObject.name} [{.count} {.lastTimestamp}]: {.message}'
   printf '\n=== Events\n'
   echo 'Kubernetes deletes an Event after an hour by default, and microk8s after 5 minutes.'
   echo 'So a missing Event proves nothing: the conditions, Jobs and logs reach further back.'
+  echo 'The brackets have how often an Event has happened, and when last, if Kubernetes has counted it.'
   "${kubectl[@]}" get events --sort-by=.metadata.creationTimestamp -o "jsonpath={range .items[*]}event|$row{\"\\n\"}{end}" \
     >"$work/events" || return
   {

@@ -116,7 +116,7 @@ END
   [ -z "$volumes" ] || echo "      $(advised patch pv "$volumes" -p "'{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Delete\"}}'")"
   [ "${made_claim:-$regular_claim}" = "$regular_claim" ] || echo "      $(advised delete pvc "$made_claim") # unless your backups go there"
   echo "      $(advised delete configmap "$record")"
-  [ -z "$volumes" ] || echo "  - If 'kubectl get pv' still shows such a volume later, delete its folder yourself: $by_hand#delete-the-old-volumes"
+  [ -z "$volumes" ] || echo "  - If a volume stays although its policy is Delete, its folder stays too: $by_hand#delete-the-old-volumes"
   [ -z "$shared" ] || echo "  - Never give these old volumes the policy Delete, because other volumes use their folders:$shared"
   [ -z "$unread" ] || echo "  - These volumes were left out. Keep them if they may become readable again:$unread"
 }

@@ -86,7 +86,8 @@ show_decisions() {
     esac
   done
   for id in $preferred; do echo "You prefer the backup $id where the volumes can't prove which copy is newer."; done
-  [[ -z $chosen_backup$accepted$preferred && " ${volume_outcomes[*]:-} " != *' left-out '* ]] || echo '--forget-options takes your decisions back.'
+  [[ -z $chosen_backup$accepted$preferred && " ${volume_outcomes[*]:-} " != *' left-out '* ]] ||
+    echo '--forget-options takes your decisions back.'
 }
 
 describe_new_claim() {

@@ -38,7 +38,7 @@ class SalvageCommandTest {
     SalvageRun run = SalvageRun.of(cluster, scratch, List.of(), "demo\n", NO_FAULT);
     run.assertEnded(0, "(?s)data-demo-0 .* may have data.*data-demo-1 .* empty.*created with 3Gi");
     run.assertEnded(0, "(?s)type the name.*Warning: a warning of the restore.*patch pv volume-");
-    run.assertEnded(0, "still shows .*salvage-by-hand.md#delete-the-old-volumes");
+    run.assertEnded(0, "its folder stays too: .*salvage-by-hand.md#delete-the-old-volumes");
     cluster.assertSalvaged();
     assertFalse(cluster.resource.get("spec").has("restoreFrom"));
     assertChangesNothing(0, "has finished earlier", "--yes");

@@ -50,6 +50,9 @@ final class UserSync {
    *   <li>The operator replaces a valid token, and its clients get 401.
    * </ol>
    *
+   * <p>A Secret without an owner isn't adopted by the read either. A salvage releases it for the
+   * new cluster, and a node that still runs on the old data would confirm its token.
+   *
    * @param onAccepted runs once the user has its rights, and before it gets a token
    */
   UserState rightsAndToken(TokenSecret secret, Runnable onAccepted) throws IOException {
@@ -66,6 +69,7 @@ final class UserSync {
         && desired.isMetBy(current)
         && leavesLimitsOf(current)
         && plan.changesNothing()
+        && secret.isOwned()
         && UserState.silentNodes(user).isEmpty()) {
       onAccepted.run();
       secret.update();

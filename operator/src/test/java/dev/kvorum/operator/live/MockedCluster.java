@@ -48,6 +48,7 @@ public final class MockedCluster<S, R extends CustomResource<?, S>> implements A
   private final FakeNodes nodes = new FakeNodes(Optional::empty);
   private volatile String lastQuery = "";
   private volatile Optional<Answer> proxyAnswer = Optional.empty();
+  private volatile boolean answersReads;
 
   public MockedCluster(
       KubernetesMockServer api,
@@ -164,7 +165,14 @@ public final class MockedCluster<S, R extends CustomResource<?, S>> implements A
     proxyAnswer = Optional.of(new Answer(status, "{}"));
   }
 
+  /** From now on only reads succeed, as on a node without a quorum. */
+  public void refuseWrites() {
+    intercept(503);
+    answersReads = true;
+  }
+
   public void endInterception() {
+    answersReads = false;
     proxyAnswer = Optional.empty();
   }
 
@@ -191,7 +199,7 @@ public final class MockedCluster<S, R extends CustomResource<?, S>> implements A
       lastQuery = Objects.requireNonNullElse(exchange.getRequestURI().getQuery(), "");
       byte[] request = exchange.getRequestBody().readAllBytes();
       Answer answer =
-          proxyAnswer.isPresent()
+          proxyAnswer.isPresent() && !(answersReads && exchange.getRequestMethod().equals("GET"))
               ? proxyAnswer.get()
               : answer(exchange.getRequestMethod(), exchange.getRequestURI().getPath(), request);
       byte[] body = answer.body().getBytes(UTF_8);

@@ -59,6 +59,23 @@ class UserReconcilerTest {
     assertEquals(List.of("Warning: a fault"), cluster.events("ReconcileFailed"));
   }
 
+  /** The new cluster of a salvage would replace the token of a Secret that has an owner. */
+  @Test
+  void nodeWithoutQuorumDoesNotMakeAReleasedSecretOwnedAgain() throws Exception {
+    cluster.apply("orders", "");
+    var secret = client.secrets().inNamespace("shop").withName("kv-user-orders");
+    Secret released = secret.require();
+    released.getMetadata().setOwnerReferences(List.of());
+    client.resource(released).update();
+    cluster.refuseWrites();
+    cluster.apply("orders", "");
+    assertEquals(List.of(), secret.require().getMetadata().getOwnerReferences());
+    cluster.endInterception();
+    cluster.apply("orders", "");
+    assertEquals(1, secret.require().getMetadata().getOwnerReferences().size());
+    assertEquals(released.getData().get("token"), secret.require().getData().get("token"));
+  }
+
   @Test
   void limitsFollowTheSpec() throws Exception {
     cluster.apply("orders", "limits: {requestsPerSecond: 500, bytesPerSecond: 1Ki}");

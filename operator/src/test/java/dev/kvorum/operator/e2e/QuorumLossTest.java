@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.operator.ManualPage;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +28,27 @@ class QuorumLossTest {
       new ManualPage("docs/operate/kubernetes-quorum-loss.md")
           .blocks("Save the data", "sh")
           .getFirst();
+
+  private static final ManualPage BY_HAND = new ManualPage("docs/reference/salvage-by-hand.md");
+
+  /** The maintainers of kubectl recommend it. */
+  private static final String KUBERC =
+      """
+      apiVersion: kubectl.config.k8s.io/v1beta1
+      kind: Preference
+      defaults: [{command: delete, options: [{name: interactive, default: "true"}]}]
+      """;
+
+  private static final String CLASS_THAT_REUSES_FOLDERS =
+      """
+      kubectl create -f - <<END
+      apiVersion: storage.k8s.io/v1
+      kind: StorageClass
+      metadata: {name: %s, annotations: {storageclass.kubernetes.io/is-default-class: "true"}}
+      provisioner: rancher.io/local-path
+      parameters: {pathPattern: "{{ .PVC.Namespace }}/{{ .PVC.Name }}/"}
+      END
+      """;
 
   private static final String WITH_BUCKET =
       "{%s, 'backup': {'suspend': true, 'image': '%s', 'target': {'url': 's3://backups/kv', 'secretName': 'kv-backup'}}}";
@@ -132,6 +156,60 @@ class QuorumLossTest {
     }
   }
 
+  @Test
+  void aNewClaimGetsAnOldFolderAndTheKubercAsksBeforeEachDeletion(
+      TestCluster given, @TempDir Path scratch) throws Exception {
+    cluster = given;
+    terminal = new Terminal(cluster, scratch, Map.of());
+    Path kuberc = Files.writeString(scratch.resolve("kuberc"), KUBERC);
+    String salvage = "KUBERC='%s' kubectl kv salvage --yes".formatted(kuberc);
+    String twin = cluster.namespace() + "-twin";
+    cluster.applyAnew(OF_README);
+    cluster.awaitSettled();
+    String survivor = volumeOf("data-kv-2");
+    var loss = new QuorumLoss(terminal);
+    try {
+      List<String> oldVolumes =
+          loss.survive(
+              "2 of 3 volumes lost, a reused folder",
+              () -> {
+                cluster.loseVolumes(List.of(0, 1));
+                cluster.awaitCondition("Degraded", true, "empty claims are data-kv-0, data-kv-1");
+              },
+              () -> {
+                assertEquals(
+                    List.of("data-kv-0", "data-kv-1"), cluster.now().getStatus().emptyClaims());
+                terminal.paste(CLASS_THAT_REUSES_FOLDERS.formatted(twin));
+                assertStops("would give the new nodes the folders");
+                cluster.kubectl("delete", "storageclass", twin);
+                reserveTheSameFolderForTheNextClaim(survivor, twin);
+                assertStops(salvage, "the new claims have old data");
+                assertTrue(printed.contains(twin + " of data-kv-2 is retained"), printed);
+                terminal.paste(
+                    String.join("\n", BY_HAND.blocks("Storage that reuses folders", "sh")));
+                cluster.awaitSettled();
+                printed = terminal.paste(salvage);
+              });
+      assertTrue(printed.contains("use their folders: " + survivor), printed);
+      cluster.kubectl("delete", "pv", twin);
+      printed = terminal.paste(salvage);
+      pasteAdvice("patch pv|delete configmap");
+      loss.awaitDeleted(oldVolumes);
+    } finally {
+      cluster.kubectl("delete", "storageclass,pv", twin, "--ignore-not-found", "--wait=false");
+    }
+  }
+
+  /** As storage does that names folders after claims. */
+  private void reserveTheSameFolderForTheNextClaim(String volume, String twin) {
+    var volumes = cluster.client().persistentVolumes();
+    PersistentVolume copy = volumes.withName(volume).require();
+    copy.setMetadata(new ObjectMetaBuilder().withName(twin).build());
+    copy.getSpec().getClaimRef().setUid(null);
+    copy.getSpec().getClaimRef().setResourceVersion(null);
+    volumes.resource(copy).create();
+  }
+
   private void decideAndSalvage() throws IOException, InterruptedException {
     assertStops("machines that don't answer");
     pasteAdvice("taint node");
@@ -144,7 +222,11 @@ class QuorumLossTest {
   }
 
   private void assertStops(String reason) throws IOException, InterruptedException {
-    printed = terminal.paste("kubectl kv salvage --yes || echo \"exit code $?\"");
+    assertStops("kubectl kv salvage --yes", reason);
+  }
+
+  private void assertStops(String command, String reason) throws IOException, InterruptedException {
+    printed = terminal.paste(command + " || echo \"exit code $?\"");
     assertTrue(printed.contains(reason) && printed.contains("exit code 3"), printed);
   }
 
@@ -161,19 +243,17 @@ class QuorumLossTest {
 
   /** As a local disk is. The test's storage may be a folder that all machines see. */
   private void bindVolumeToMachine(Pod pod) {
-    String volume =
-        cluster.kubectl(
-            "get",
-            "pvc",
-            "data-" + pod.getMetadata().getName(),
-            "-o",
-            "jsonpath={.spec.volumeName}");
+    String volume = volumeOf("data-" + pod.getMetadata().getName());
     if (cluster.client().persistentVolumes().withName(volume).require().getSpec().getNodeAffinity()
         == null) {
       String patch =
           "spec: {nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [%s]}]}]}}}";
       cluster.kubectl("patch", "pv", volume, "-p", patch.formatted(machineOf(pod)));
     }
+  }
+
+  private String volumeOf(String claim) {
+    return cluster.kubectl("get", "pvc", claim, "-o", "jsonpath={.spec.volumeName}");
   }
 
   private static String machineOf(Pod pod) {

@@ -47,8 +47,11 @@ class SalvageByHandTest {
               cluster.awaitSettled();
               assertThatDeletingAgainHarmsNothing();
             });
+    List<String> cleanUp = PAGE.blocks("Delete the old volumes", "sh");
+    String listed = terminal.paste(cleanUp.getFirst());
     for (String name : oldVolumes) {
-      terminal.paste(PAGE.blocks("Delete the old volumes", "sh").getFirst().replace("NAME", name));
+      assertTrue(Pattern.compile(name + " +Released").matcher(listed).find(), listed);
+      terminal.paste(cleanUp.getLast().replace("NAME", name));
     }
     loss.awaitDeleted(oldVolumes);
   }

@@ -35,6 +35,8 @@ final class ExampleExceptions {
           // them.
           "patch pv $(",
           "xargs -I{} kubectl patch",
+          // It is for a cluster that is not formed yet. QuorumLossTest runs it.
+          "delete pvc,pod -l",
           // It changes an installed operator, and the live tests allow none.
           "set env deployment/kvorum-operator");
 

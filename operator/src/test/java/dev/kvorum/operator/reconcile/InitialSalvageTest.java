@@ -7,7 +7,7 @@ import dev.kvorum.operator.api.RestoreSource;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class InitialRestoreTest {
+class InitialSalvageTest {
 
   @Test
   void theKVRestoreGetsTheOtherSalvagesAndTheDecisionsOfRestoreFrom() {

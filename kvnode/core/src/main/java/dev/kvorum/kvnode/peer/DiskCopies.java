@@ -28,6 +28,9 @@ final class DiskCopies {
   /** A refused clone soon stops trying. The status names it for this long after its last try. */
   private static final long CLONE_SHOWN_NANOS = Duration.ofMinutes(15).toNanos();
 
+  /** The late hellos of a process that has ended are all read within this time. */
+  private static final long LATE_HELLOS_NANOS = Duration.ofSeconds(3).toNanos();
+
   /**
    * The process that answers for a node, with the number of its answers and the time of the last.
    */
@@ -39,12 +42,16 @@ final class DiskCopies {
   /** A process that stays refused, also when its original answers no more. */
   private record Clone(Hello hello, PeerAddress original) {}
 
+  /** A refused process that may have ended long ago, and the time of its first refusal. */
+  private record Suspect(Hello hello, long sinceNanos) {}
+
   private record Refusal(RefusedCopy copy, long atNanos) {}
 
   private final LongSupplier nanos;
   private final Map<Long, Original> originals = new HashMap<>();
   private final Map<Long, Rival> rivals = new HashMap<>();
   private final Map<Long, Clone> clones = new HashMap<>();
+  private final Map<Long, Suspect> suspects = new HashMap<>();
   private final Map<Long, Refusal> refusals = new HashMap<>();
 
   DiskCopies(LongSupplier nanos) {
@@ -56,6 +63,9 @@ final class DiskCopies {
     long node = hello.self().node();
     long answers = Optional.ofNullable(originals.get(node)).map(Original::answers).orElse(0L);
     originals.put(node, new Original(hello, address, answers + 1, nanos.getAsLong()));
+    if (suspects.containsKey(node) && suspects.get(node).hello().isOfSameProcess(hello)) {
+      suspects.remove(node);
+    }
     if (refusals.containsKey(node) && !refusals.get(node).copy().isClone()) {
       refusals.remove(node); // the node has its own disk again
     }
@@ -112,8 +122,15 @@ final class DiskCopies {
         || answering(node).filter(original -> original.hello().self().boot() < boot).isPresent();
   }
 
-  /** This node has refused a process for good, as a copy of a disk. */
+  /**
+   * This node has refused a process for good, as a copy of a disk. One hello doesn't prove a copy:
+   * it may have waited in a socket while its sound node restarted. So the status names only a
+   * process that is suspended, or that keeps coming back.
+   */
   synchronized void refused(Hello hello, String host) {
+    if (!hello.isAdmissionPoll() && nanosSinceFirstRefusal(hello) < LATE_HELLOS_NANOS) {
+      return;
+    }
     long node = hello.self().node();
     String original =
         originalOfClone(hello)
@@ -122,6 +139,16 @@ final class DiskCopies {
             .orElse("");
     var copy = new RefusedCopy(node, addressOf(hello, host), original);
     refusals.put(node, new Refusal(copy, nanos.getAsLong()));
+  }
+
+  private long nanosSinceFirstRefusal(Hello hello) {
+    long now = nanos.getAsLong();
+    Suspect suspect =
+        suspects.merge(
+            hello.self().node(),
+            new Suspect(hello, now),
+            (known, next) -> known.hello().isOfSameProcess(hello) ? known : next);
+    return now - suspect.sinceNanos();
   }
 
   synchronized List<RefusedCopy> refused() {
@@ -135,6 +162,7 @@ final class DiskCopies {
   synchronized void forget(Collection<Long> removedNodes) {
     refusals.keySet().removeIf(removedNodes::contains);
     clones.keySet().removeIf(removedNodes::contains);
+    suspects.keySet().removeIf(removedNodes::contains);
   }
 
   private Optional<Original> originalBeside(Hello hello) {

@@ -44,6 +44,11 @@ record Hello(
         && (run.id() == other.run.id() || run.equals(Run.UNTOLD) || other.run.equals(Run.UNTOLD));
   }
 
+  /** Whether a suspended node asks if it would be admitted. Other one-shot hellos expect nobody. */
+  boolean isAdmissionPoll() {
+    return purpose == Purpose.ONE_SHOT && expected != 0;
+  }
+
   /** Where the sender accepts connections, if this hello has come from this host. */
   Optional<PeerAddress> listeningFrom(String host) {
     return listening.map(said -> said.host().isEmpty() ? new PeerAddress(host, said.port()) : said);

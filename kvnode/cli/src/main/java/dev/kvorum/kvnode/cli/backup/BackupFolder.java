@@ -75,7 +75,7 @@ record BackupFolder(BackupTarget target, Optional<BackupKey> key, BackupName nam
   boolean hasArchivedParts(Manifest manifest) throws IOException {
     Comparator<Manifest.Part> bySize = Comparator.comparingLong(Manifest.Part::bytes);
     List<Manifest.Part> largest =
-        manifest.keyspaces().stream()
+        manifest.allContents().stream()
             .flatMap(contents -> contents.parts().stream().max(bySize).stream())
             .sorted(bySize.reversed())
             .toList();

@@ -79,18 +79,22 @@ public final class DrawnHistory {
     history.awaitRest();
   }
 
-  /** The last disk has the first shard without its child, which has moved to other nodes. */
+  /** The last disk has the first shard without its child, which has moved to another node. */
   private void mergeAndSplit() {
+    history.reshard(Math.max(2, cluster.shards().size()));
     history.keep("unmerged", any(history.nodesOf(cluster.shards().getLast())));
     history.reshard(1);
     write();
     history.keep("merged", any(history.nodesOf(history.shard(0))));
     history.reshard(random.nextInt(2, SHARDS_MAX + 1));
-    List<SimNode> ofChild = history.nodesOf(cluster.shards().getLast());
-    history.nodesOf(history.shard(0)).stream()
-        .filter(node -> !ofChild.contains(node))
-        .findFirst()
-        .ifPresent(node -> history.keep("split", node));
+    SimNode node = any(history.nodesOf(history.shard(0)));
+    long child = cluster.shards().getLast().id();
+    if (cluster.isPlaced(child, node)) {
+      cluster.beginMove(child, node, cluster.spareFor(child));
+      cluster.until("the child has moved", () -> node.replica(child).isEmpty());
+    }
+    history.keep("split", node);
+    history.awaitRest();
   }
 
   /** The leader may also log a split or a merge that it can't commit. */

@@ -29,11 +29,11 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Salvages the disks of a {@link DrawnHistory}, and restores many subsets of them. No disk of such
@@ -49,13 +49,15 @@ class SalvagePropertyTest {
 
   /** {@code -Dsalvage.from=N -Dsalvage.seeds=M} chooses others. */
   static LongStream manySeeds() {
-    long from = Long.getLong("salvage.from", 0);
+    long from = Long.getLong("salvage.from", 2);
     return LongStream.range(from, from + Long.getLong("salvage.seeds", 24));
   }
 
-  @Test
-  void ruleB15_aRestoreHasEveryAcknowledgedWriteOfItsDisks() throws Exception {
-    check(1);
+  /** The first seed has a deposed leader before a merge, and the second a split after a merge. */
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1})
+  void ruleB15_aRestoreHasEveryAcknowledgedWriteOfItsDisks(long seed) throws Exception {
+    check(seed);
   }
 
   @ParameterizedTest

@@ -166,7 +166,7 @@ take_decisions() {
     if has $option; then given_accepted+=" $option"; fi
   done
   if take --without-keyspace; then
-    [[ $value != *[!a-zA-Z0-9_.~,-]* ]] || fail 2 "--without-keyspace can't be '$value'" 'Separate the names by commas.'
+    [[ $value != *[!a-zA-Z0-9_.~+,-]* ]] || fail 2 "--without-keyspace can't be '$value'" 'Separate the names by commas.'
     given_accepted+=" --without-keyspace=$value"
   fi
   if take --leave-out; then

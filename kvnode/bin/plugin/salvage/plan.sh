@@ -76,7 +76,7 @@ show_other_target() {
 }
 
 show_decisions() {
-  local option id
+  local option
   [ -z "$chosen_backup" ] || echo "The new cluster begins with the backup $chosen_backup, and not with the data of the volumes."
   for option in $accepted; do
     case $option in
@@ -85,7 +85,7 @@ show_decisions() {
       *) echo "You have accepted the loss of these keyspaces: ${option#*=}" ;;
     esac
   done
-  for id in $preferred; do echo "You prefer the backup $id where the volumes can't prove which copy is newer."; done
+  [ -z "$preferred" ] || echo "Where the volumes can't prove which copy is newer, you prefer these backups, in this order:$preferred"
   [[ -z $chosen_backup$accepted$preferred && " ${volume_outcomes[*]:-} " != *' left-out '* ]] ||
     echo '--forget-options takes your decisions back.'
 }

@@ -77,9 +77,9 @@ apply_decisions() {
   apply_preferences
 }
 
-# A preference ends when its volume is left out, or is salvaged again.
+# The preferences of this run win over earlier ones. A preference ends when its volume is left out, or is salvaged again.
 apply_preferences() {
-  local id all=$preferred$given_preferred
+  local id all=$given_preferred$preferred
   preferred=''
   for id in $all; do
     if [[ " ${volume_outcomes[*]:-} " == *" $id "* ]]; then

@@ -101,8 +101,9 @@ class SalvageCommandTest {
     assertStops("only you can decide");
     assertChangesNothing(2, "no volume is salvaged as", "--yes", "--prefer=20270101T000000Z-0000");
     assertChangesNothing(2, "only one of them", first, "--restore=20270101T000000Z-0000");
-    assertChangesNothing(0, "(?s)prefer .*0000.*prefer .*0001", "--dry-run", first, second);
+    assertChangesNothing(0, "in this order: .*0000 .*0001", "--dry-run", first, second);
     assertStops("only you can decide", first);
+    assertChangesNothing(0, "in this order: .*0001 .*0000", "--dry-run", second);
     assertStops("only you can decide", "--forget-options", second);
     run(NO_FAULT, first).assertEnded(0, "serves again");
     cluster.assertSalvaged();

@@ -32,7 +32,7 @@ public record CopyChoice<T>(Function<T, ShardCopy> describe) {
 
   /** Of two equal logs, the copy that has come further or knows more is the better one. */
   private static final Comparator<ShardCopy> BY_LOG =
-      Comparator.comparing((ShardCopy copy) -> copy.log().end())
+      Comparator.comparing(ShardCopy::log)
           .thenComparingLong(ShardCopy::version)
           .thenComparingLong(copy -> copy.committedVersion().min());
 
@@ -78,7 +78,7 @@ public record CopyChoice<T>(Function<T, ShardCopy> describe) {
     return newestOfEachShard(rivals).reversed().stream()
         .reduce(
             (younger, older) ->
-                describe.apply(older).hasAbsorbed(describe.apply(younger)) ? older : younger)
+                describe.apply(older).isProvenNewerThan(describe.apply(younger)) ? older : younger)
         .orElseThrow();
   }
 

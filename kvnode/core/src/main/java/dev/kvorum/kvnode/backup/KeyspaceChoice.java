@@ -52,10 +52,9 @@ public record KeyspaceChoice(Map<String, KeyspaceState> serving, List<KeyspaceSt
   }
 
   private Cut.LeftOut leftOut(KeyspaceState keyspace) {
-    if (keyspace.phase() != Phase.NEW) {
-      return new Cut.LeftOut(keyspace.nameWhenSetAside(), "dropped");
-    }
-    String suffix = serving.containsKey(keyspace.name()) ? "+" + keyspace.id() : "";
-    return new Cut.LeftOut(keyspace.name() + suffix, "new");
+    boolean isNew = keyspace.phase() == Phase.NEW;
+    boolean hasName = isNew && !serving.containsKey(keyspace.name());
+    return new Cut.LeftOut(
+        hasName ? keyspace.name() : keyspace.nameWhenSetAside(), isNew ? "new" : "dropped");
   }
 }

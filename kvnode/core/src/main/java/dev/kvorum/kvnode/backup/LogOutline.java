@@ -20,7 +20,8 @@ public record LogOutline(
     LogPosition end,
     LogPosition committed,
     List<Digest> digests,
-    boolean contradicted) {
+    boolean contradicted)
+    implements Comparable<LogOutline> {
 
   /** The checksum of the entry at a position. */
   public record Digest(LogPosition at, long crc32c) {}
@@ -40,6 +41,27 @@ public record LogOutline(
     return new LogOutline(List.of(end), end, LogPosition.ZERO, List.of(), false);
   }
 
+  /** As in an election, unless damage has made the last term of a longer log unknown. */
+  @Override
+  public int compareTo(LogOutline other) {
+    if (hasLostTerms() && committed.index() > other.end.index()) {
+      return 1;
+    }
+    return other.hasLostTerms() && other.committed.index() > end.index()
+        ? -1
+        : end.compareTo(other.end);
+  }
+
+  private boolean hasLostTerms() {
+    return committed.term() == 0 && committed.index() > LogPosition.FOUNDING.index();
+  }
+
+  /** Whether both outlines know the term of some index. */
+  public boolean overlaps(LogOutline other) {
+    return terms.getFirst().index() <= other.end.index()
+        && other.terms.getFirst().index() <= end.index();
+  }
+
   public Fit fitTo(LogOutline newer) {
     if (newer.lacks(committed) || differsInContent(newer)) {
       return Fit.FORKED;
@@ -57,6 +79,7 @@ public record LogOutline(
       return true;
     }
     return entry.term() != 0
+        && !hasLostTerms()
         && terms.reversed().stream()
             .filter(first -> first.index() <= entry.index())
             .findFirst()

@@ -34,11 +34,11 @@ public record ShardCopy(
   }
 
   /** Whether the copy is certainly from after a merge that has ended a younger shard. */
-  public boolean hasAbsorbed(ShardCopy younger) {
+  public boolean isProvenNewerThan(ShardCopy younger) {
     return committedVersion.min() > younger.committedVersion.max();
   }
 
-  public boolean mayHaveAbsorbed(ShardCopy younger) {
+  public boolean mayBeNewerThan(ShardCopy younger) {
     return committedVersion.max() > younger.committedVersion.min();
   }
 }

@@ -25,7 +25,8 @@ public final class SurvivorChoice {
     Map<Candidate, ShardCopy> copies =
         usable.stream()
             .collect(
-                Collectors.toMap(Function.identity(), each -> copyOf(each, usable), (a, _) -> a));
+                Collectors.toMap(
+                    Function.identity(), each -> copyOf(each, candidates), (a, _) -> a));
     var choice = new CopyChoice<Candidate>(copies::get);
     return choice.pieces(
         usable,
@@ -50,7 +51,7 @@ public final class SurvivorChoice {
         survivor.range(),
         LogOutline.endingAt(owner.report().end().position()),
         version,
-        owner.equals(survivor) && isLastOwner(survivor, all)
+        owner.equals(survivor) && mayTrustVersion(survivor, all)
             ? CommittedVersion.exactly(version)
             : CommittedVersion.atMost(version));
   }
@@ -61,6 +62,7 @@ public final class SurvivorChoice {
    */
   private static Optional<Candidate> parentOfUnprovenChild(Candidate child, List<Candidate> all) {
     return all.stream()
+        .filter(Candidate::isUsable)
         .filter(_ -> child.report().end().position().equals(LogPosition.FOUNDING))
         .filter(other -> other.survivor().node() == child.survivor().node())
         .filter(other -> other.survivor().shard() < child.survivor().shard())
@@ -69,20 +71,27 @@ public final class SurvivorChoice {
   }
 
   /**
-   * Whether no younger shard had hashes of the survivor at the fence, apart from a frozen donor.
-   * Then uncommitted versions do no harm: only a successor can have newer keys, and its versions
-   * are higher still.
+   * Whether the survivor was the last to have its hashes. Then uncommitted versions do no harm:
+   * only a successor can have newer keys, and its versions are higher still. That holds if no
+   * younger shard has some of these hashes, apart from a donor that the survivor has absorbed.
    */
-  private static boolean isLastOwner(Candidate survivor, List<Candidate> all) {
-    List<Long> younger =
+  private static boolean mayTrustVersion(Candidate survivor, List<Candidate> all) {
+    List<Candidate> younger =
         all.stream()
             .filter(other -> other.survivor().shard() > survivor.survivor().shard())
             .filter(other -> other.range().intersect(survivor.range()).isPresent())
-            .map(other -> other.survivor().shard())
             .toList();
-    return younger.isEmpty()
-        ? survivor.range().to() <= survivor.survivor().range().to()
-        : younger.stream().allMatch(shard -> isFrozen(shard, all));
+    // A receiver has its donor beside it. A parent that has missed the split has not.
+    boolean mayHaveAbsorbed =
+        younger.stream()
+            .anyMatch(
+                other ->
+                    other.survivor().node() == survivor.survivor().node()
+                        && other.report().condition() != SurvivorReport.Condition.ABSENT);
+    return (mayHaveAbsorbed || survivor.range().to() <= survivor.survivor().range().to())
+        && younger.stream()
+            .filter(Candidate::isUsable)
+            .allMatch(other -> isFrozen(other.survivor().shard(), all));
   }
 
   private static boolean isFrozen(long shard, List<Candidate> all) {

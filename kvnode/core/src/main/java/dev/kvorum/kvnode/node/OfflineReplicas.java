@@ -274,7 +274,27 @@ final class OfflineReplicas implements AutoCloseable {
   private void refuseDamage() {
     ClusterState state = state();
     refuse(
-        damaged().filter(each -> state.shard(each.shard()).filter(state::isLeaderless).isEmpty()));
+        damaged()
+            .filter(each -> state.shard(each.shard()).filter(state::isLeaderless).isEmpty())
+            .filter(each -> !isDropped(each)));
+  }
+
+  /** The damaged replicas that the cluster no longer needed. They don't make the salvage fail. */
+  List<NodeHealth.DamagedReplica> damagedAndDropped() {
+    return damaged().filter(this::isDropped).toList();
+  }
+
+  private boolean isDropped(NodeHealth.DamagedReplica damaged) {
+    long replica = damaged.replica();
+    return replica < savedState.next().replica()
+        && savedState.recoveries().survivor(replica).isEmpty()
+        && savedState
+            .shard(damaged.shard())
+            .filter(shard -> shard.place(replica).isPresent())
+            .filter(
+                shard ->
+                    savedState.keyspace(shard.keyspace()).filter(Keyspace::isDropped).isEmpty())
+            .isEmpty();
   }
 
   private static void refuse(Stream<NodeHealth.DamagedReplica> damaged) {

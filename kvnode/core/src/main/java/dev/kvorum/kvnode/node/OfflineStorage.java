@@ -40,7 +40,11 @@ final class OfflineStorage extends ReplicaStorage {
     if (shard.isMeta()) {
       return machine;
     }
-    var replayed = new ReplayedShard(machine.keyValues().orElseThrow(), this::versionOfShard);
+    var replayed =
+        new ReplayedShard(
+            machine.keyValues().orElseThrow(),
+            this::versionOfShard,
+            Optional.ofNullable(byReplica.get(replica)));
     byReplica.put(replica, replayed);
     return replayed;
   }

@@ -47,12 +47,16 @@ final class ReplayedShard implements StateMachine {
 
   /**
    * @param versionOfShard of another replica on this disk
+   * @param earlier the same replica before damage has closed its store. Its engine may have kept
+   *     uncommitted entries since
    */
-  ReplayedShard(KeyValueMachine machine, LongUnaryOperator versionOfShard) {
+  ReplayedShard(
+      KeyValueMachine machine, LongUnaryOperator versionOfShard, Optional<ReplayedShard> earlier) {
     this.machine = machine;
     this.versionOfShard = versionOfShard;
-    committedIndex = machine.engine().appliedIndex();
-    committedVersion = machine.version();
+    committedIndex =
+        earlier.map(each -> each.committedIndex).orElse(machine.engine().appliedIndex());
+    committedVersion = earlier.map(each -> each.committedVersion).orElse(machine.version());
   }
 
   long committedIndex() {

@@ -17,6 +17,7 @@ import dev.kvorum.kvnode.log.DataDirectoryCopy;
 import dev.kvorum.kvnode.log.DataDirectoryException;
 import dev.kvorum.kvnode.log.WalDamagedException;
 import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.text.PrintableText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -97,6 +98,11 @@ public final class SalvagedDisk implements CutSource {
     for (long shard : replicas.unknownShards()) {
       report.accept("shard %d: the map on this disk lacks it, so it is left out".formatted(shard));
     }
+    for (NodeHealth.DamagedReplica damaged : replicas.damagedAndDropped()) {
+      report.accept(
+          "shard %d: its replica was dropped, and is left out because it is damaged: %s"
+              .formatted(damaged.shard(), damaged.cause()));
+    }
     var known = new KeyspacesOnDisk(replicas);
     map = known.map(report);
     KeyspaceChoice choice = KeyspaceChoice.of(List.of(map));
@@ -131,7 +137,7 @@ public final class SalvagedDisk implements CutSource {
     shards.put(Long.toString(keyspace.id()), chosen);
     for (byte[] key : chosen.undecidedKeys()) {
       report.accept(
-          "keyspace %s: key %s keeps its old value, as this disk lacks the decision of its transaction"
+          "keyspace %s: key %s keeps its old value, unless another disk has the decision of its transaction"
               .formatted(
                   keyspace.plainName(),
                   PrintableText.escaped(new String(key, StandardCharsets.UTF_8))));

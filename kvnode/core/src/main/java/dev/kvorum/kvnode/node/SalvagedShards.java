@@ -97,7 +97,9 @@ final class SalvagedShards implements AutoCloseable {
     return copies;
   }
 
-  /** False while a restore or a survivor fills the shard, or may yet begin to. */
+  /**
+   * False while a restore or a survivor fills the shard, or while it still awaits its first rows.
+   */
   private static boolean hasAllKeys(Replayed replica, Keyspace keyspace) {
     ReplayedShard shard = replica.shard();
     boolean mayAwaitKeys = !shard.wasWritten() && keyspace.settings().versionsAbove() > 0;

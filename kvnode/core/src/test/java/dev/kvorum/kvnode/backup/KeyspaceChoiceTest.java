@@ -23,7 +23,7 @@ class KeyspaceChoiceTest {
           a drop              | 1, 1 OPEN 10    | 1, 1 DROPPED 10               | '' | k~1
           a drop for good     | 1, 1 OPEN 10    | 1                             | '' | k~1
           an undrop           | 1, 1 OPEN 20    | 1, 1 DROPPED 10               | 1  | ''
-          a restore that runs | 1, 1 OPEN 10    | 2, 1 OPEN 10, 2 NEW 20        | 1  | k+2
+          a restore that runs | 1, 1 OPEN 10    | 2, 1 OPEN 10, 2 NEW 20        | 1  | k~2
           a replacement       | 1, 1 OPEN 10    | 2, 1 DROPPED 10, 2 OPEN 30    | 2  | k~1
           a map that lags     | 1, 1 OPEN 10    | 2, 1 OPEN 10, 2 OPEN 30       | 2  | k~1
           the old one returns | 2, 1 DROPPED 10, 2 OPEN 30 | 2, 1 OPEN 40, 2 DROPPED 30 | 1 | k~2

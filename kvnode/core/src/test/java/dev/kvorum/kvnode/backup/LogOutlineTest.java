@@ -1,10 +1,12 @@
 package dev.kvorum.kvnode.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.raft.LogPosition;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,6 +36,14 @@ class LogOutlineTest {
   void ruleB15_aLogIsForkedIfTheNewerOneLacksWhatItHasCommitted(
       String name, String older, String newer, LogOutline.Fit expected) {
     assertEquals(expected, parse(older).fitTo(parse(newer)), name);
+  }
+
+  @Test
+  void anEngineThatIsAheadOfItsDamagedLogCountsByItsIndex() {
+    LogOutline damaged = parse("3/9 3/9 0/9");
+    LogOutline shorter = parse("3/1 4/5 4/8 4/7");
+    assertTrue(damaged.compareTo(shorter) > 0 && shorter.compareTo(damaged) < 0);
+    assertEquals(LogOutline.Fit.CONTINUED, shorter.fitTo(damaged));
   }
 
   private static LogOutline parse(String text) {

@@ -18,7 +18,8 @@ class SurvivorChoiceTest {
 
   /**
    * A survivor is written as its name, shard, hashes, term/index, version, and perhaps a trait. The
-   * result lists the hashes of each chosen one.
+   * result lists the hashes of each chosen one. A capital name is on another node, and has missed
+   * the split of its shard.
    */
   @ParameterizedTest
   @CsvSource(
@@ -35,6 +36,7 @@ class SurvivorChoiceTest {
           before a merge           | r 1 0-4 2/9 9, d 2 4-8 1/5 20 frozen                  | 0-4 r, 4-8 d
           after a merge            | r 1 0-8 2/9 21, d 2 4-8 1/5 20 frozen, e 2 4-8 1/4 20 | 0-8 r
           a donor beats its parent | p 1 0-8 2/9 9, d 2 4-8 1/5 20 frozen                  | 0-4 p, 4-8 d
+          a deposed parent         | P 1 0-8 2/99 99, d 2 4-8 1/5 20 frozen                | 0-4 P, 4-8 d
           an uncommitted split     | a 1 0-4 2/9 9, c 2 4-8 0/1 9, b 1 0-8 3/5 5           | 0-8 b
           a split in the last log  | a 1 0-4 3/9 9, c 2 4-8 0/1 9, b 1 0-8 3/5 5           | 0-4 a, 4-8 c
           """)
@@ -61,8 +63,11 @@ class SurvivorChoiceTest {
     long[] numbers = Stream.of(words).skip(1).limit(6).mapToLong(Long::parseLong).toArray();
     String trait = words[7];
     var range = new HashRange(numbers[1], numbers[2]);
+    boolean isAway = Character.isUpperCase(text.charAt(0));
+    HashRange fenced = isAway ? new HashRange(0, 4) : range;
     return new Candidate(
-        new Survivor(0, numbers[0], range, words[0].charAt(0), 1, trait.equals("suspect")),
+        new Survivor(
+            0, numbers[0], fenced, words[0].charAt(0), isAway ? 2 : 1, trait.equals("suspect")),
         new SurvivorReport(
             SurvivorReport.Condition.valueOf(trait.matches("[A-Z]+") ? trait : "COMPLETE"),
             new LogEnd(new LogPosition(numbers[4], numbers[3]), 0),

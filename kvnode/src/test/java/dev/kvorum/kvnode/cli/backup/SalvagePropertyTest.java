@@ -45,6 +45,9 @@ class SalvagePropertyTest {
 
   private static final int LARGER_SUBSETS = 100;
 
+  /** These also go through the command {@code kv backup plan}, which reads all manifests anew. */
+  private static final int PLANNED_SUBSETS = 10;
+
   @TempDir private Path folder;
 
   /** {@code -Dsalvage.from=N -Dsalvage.seeds=M} chooses others. */
@@ -81,6 +84,11 @@ class SalvagePropertyTest {
       String what = "seed %d, disks %s:%n%s".formatted(seed, subset, restored.said());
       assertHasTheirWrites(restored.values(), subset, ledger, what);
       assertEquals(restored.values(), bench.read(subset.reversed()).values(), what);
+    }
+    for (List<Disk> subset : subsets.reversed().subList(0, PLANNED_SUBSETS)) {
+      Typed plan = new Typed();
+      int exitCode = plan.run(bench.command("plan", subset, "--incomplete"));
+      assertTrue(exitCode == 0 || plan.err().contains("add --without-keyspace="), plan::err);
     }
     List<Disk> last = subsets.getLast();
     assertEquals(bench.read(last).values(), restoreIntoANode(bench, last));

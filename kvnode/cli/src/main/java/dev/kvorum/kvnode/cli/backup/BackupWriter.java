@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.backup.CutSource;
 import dev.kvorum.kvnode.backup.SalvagedReplica;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.RowProgress;
+import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -44,8 +46,11 @@ record BackupWriter(
       List<Manifest.Contents> setAside = new ArrayList<>();
       for (CutKeyspace keyspace : cut.keyspaces()) {
         Manifest.Chain chain = chains.getOrDefault(keyspace.name(), Manifest.Chain.WHOLE);
-        boolean isSetAside = kind.equals(Manifest.SALVAGE) && !Keyspace.isName(keyspace.name());
-        (isSetAside ? setAside : keyspaces).add(write(keyspace, source, kind, chain, unfinished));
+        if (kind.equals(Manifest.SALVAGE) && !Keyspace.isName(keyspace.name())) {
+          writeSetAside(keyspace, source, unfinished).ifPresent(setAside::add);
+        } else {
+          keyspaces.add(write(keyspace, source, kind, chain, unfinished));
+        }
       }
       var manifest =
           new Manifest(
@@ -68,6 +73,21 @@ record BackupWriter(
       throw e;
     } finally {
       unfinished.close();
+    }
+  }
+
+  /** Damage may be the very reason for a drop, and must not cost the other keyspaces. */
+  private Optional<Manifest.Contents> writeSetAside(
+      CutKeyspace keyspace, CutSource source, UnfinishedBackup unfinished) throws IOException {
+    try {
+      return Optional.of(
+          write(keyspace, source, Manifest.SALVAGE, Manifest.Chain.WHOLE, unfinished));
+    } catch (EngineException e) {
+      e.throwUnlessDamage();
+      err.println(
+          "keyspace %s is not saved, because it is damaged: %s"
+              .formatted(keyspace.name(), e.getMessage()));
+      return Optional.empty();
     }
   }
 

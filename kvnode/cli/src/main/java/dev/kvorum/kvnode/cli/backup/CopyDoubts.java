@@ -12,7 +12,7 @@ final class CopyDoubts {
   enum Doubt {
     LOG_ENDS_DIFFER(false, "the log of the second has entries at its end that the first lacks"),
     MERGE_LIKELY(false, "these salvages suggest which is newer, but don't prove it"),
-    FORK(true, "their logs contradict each other, and either may have acknowledged writes"),
+    FORK(true, "the disks have two histories of these keys, and both may have acknowledged writes"),
     MERGE_UNKNOWN(true, "these salvages don't tell which is newer");
 
     /** Whether a wrong choice may lose a write that is known to be committed. */
@@ -28,16 +28,15 @@ final class CopyDoubts {
 
   private final MergeHints hints;
 
-  /** The ids of two backups whose logs of some shard have forked, in both orders. */
-  private final Set<List<String>> forked = new HashSet<>();
+  /** The copies whose log contradicts that of another disk. */
+  private final Set<DiskCopy> forked = new HashSet<>();
 
   CopyDoubts(List<DiskCopy> all) {
     hints = new MergeHints(all);
     for (DiskCopy one : all) {
       for (DiskCopy other : all) {
         if (one.shard() == other.shard() && one.fitTo(other) == LogOutline.Fit.FORKED) {
-          forked.add(List.of(one.backup(), other.backup()));
-          forked.add(List.of(other.backup(), one.backup()));
+          forked.add(one);
         }
       }
     }
@@ -48,15 +47,17 @@ final class CopyDoubts {
     if (one.backup().equals(other.backup())) {
       return Optional.empty();
     }
+    // Only its own log shows to which of two histories a further copy belongs.
+    boolean isForkNear = forked.contains(one) || forked.contains(other);
+    if (isForkNear && (one.shard() != other.shard() || !one.overlapsInLog(other))) {
+      return Optional.of(Doubt.FORK);
+    }
     if (one.shard() == other.shard()) {
       return switch (one.fitTo(other)) {
         case CONTINUED -> Optional.empty();
         case END_DIFFERS -> Optional.of(Doubt.LOG_ENDS_DIFFER);
         case FORKED -> Optional.of(Doubt.FORK);
       };
-    }
-    if (forked.contains(List.of(one.backup(), other.backup()))) {
-      return Optional.of(Doubt.FORK); // versions of two histories have no order
     }
     return switch (one.shard() < other.shard()
         ? hints.judge(one, other)

@@ -23,19 +23,19 @@ final class DiskChoice {
   private static final CopyChoice<DiskCopy> RULE = new CopyChoice<>(DiskCopy::facts);
 
   /**
-   * @param isOpen whether the user has yet to choose
+   * @param awaitsChoice whether the user has yet to choose
    */
   private record Conflict(
-      String keyspace, DiskCopy taken, DiskCopy other, Doubt doubt, boolean isOpen) {
+      String keyspace, DiskCopy taken, DiskCopy other, Doubt doubt, boolean awaitsChoice) {
 
     String describe() {
       return "keyspace %s has two copies of some keys; %s:%n  %s%s%n  %s%s"
           .formatted(
               keyspace,
               doubt.why,
-              isOpen ? "" : "taken:    ",
+              awaitsChoice ? "" : "taken:    ",
               taken.part().describe(),
-              isOpen ? "" : "left out: ",
+              awaitsChoice ? "" : "left out: ",
               other.part().describe());
     }
   }
@@ -97,7 +97,7 @@ final class DiskChoice {
   /** Names the copies of each conflict, and fails if the user has yet to choose between some. */
   void report(Consumer<String> warn, PrintStream err) {
     conflicts.forEach(conflict -> err.println(conflict.describe()));
-    List<Conflict> open = conflicts.stream().filter(Conflict::isOpen).toList();
+    List<Conflict> open = conflicts.stream().filter(Conflict::awaitsChoice).toList();
     if (!open.isEmpty()) {
       throw refusal(open);
     }

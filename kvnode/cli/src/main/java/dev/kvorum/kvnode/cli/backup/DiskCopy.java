@@ -62,7 +62,11 @@ final class DiskCopy {
   }
 
   boolean hasNewerLogThan(DiskCopy other) {
-    return facts.log().end().compareTo(other.facts.log().end()) > 0;
+    return facts.log().compareTo(other.facts.log()) > 0;
+  }
+
+  boolean overlapsInLog(DiskCopy other) {
+    return facts.log().overlaps(other.facts.log());
   }
 
   /** How the older of the logs of two copies of one shard fits to the newer one. */

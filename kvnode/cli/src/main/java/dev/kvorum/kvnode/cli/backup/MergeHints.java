@@ -26,8 +26,8 @@ record MergeHints(List<DiskCopy> all) {
   /** The copies have a hash in common. */
   Verdict judge(DiskCopy older, DiskCopy younger) {
     // A shard keeps its first hash for life, and absorbs only shards above that.
-    if (older.facts().hasAbsorbed(younger.facts())
-        || !older.facts().mayHaveAbsorbed(younger.facts())
+    if (older.facts().isProvenNewerThan(younger.facts())
+        || !older.facts().mayBeNewerThan(younger.facts())
         || firstHash(older) >= firstHash(younger)) {
       return Verdict.PROVEN;
     }

@@ -12,7 +12,7 @@ final class PreferOption {
       paramLabel = "ID",
       split = ",",
       description =
-          "The salvaged disk that wins where the disks contradict each other. Of several, the first counts first.")
+          "The salvaged disk that wins where the disks contradict each other. If you name several, an earlier one wins over a later one.")
   private List<String> ids = new ArrayList<>();
 
   List<String> ids() {

@@ -31,7 +31,8 @@ record RestorePlanner(
   /**
    * @param ids none if there is a time
    * @param keyspace empty for all
-   * @param preferred the salvaged disks that win where the disks prove no order, the first first
+   * @param preferred the salvaged disks that win where the disks prove no order; an earlier one
+   *     wins over a later one
    */
   record Choice(
       List<String> ids,
@@ -150,7 +151,7 @@ record RestorePlanner(
     for (String id : choice.preferred()) {
       if (backups.stream().noneMatch(backup -> backup.id().equals(id))) {
         throw CommandFailedException.usage(
-            "--prefer names %s, which is not restored".formatted(id),
+            "--prefer names %s, which is not among the backups that you have named".formatted(id),
             "It takes " + String.join(", ", choice.ids()) + ".");
       }
     }

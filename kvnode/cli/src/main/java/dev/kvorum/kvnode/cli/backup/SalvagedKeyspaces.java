@@ -137,7 +137,8 @@ final class SalvagedKeyspaces {
         .filter(
             each -> each.name().equals(keyspace.name()) && each.phase() == SalvagedMap.Phase.OPEN)
         .forEach(each -> namesakes.put(each.id(), sourcesOf(each)));
-    if (namesakes.size() > 1 && !namesakes.values().stream().allMatch(SalvagedKeyspaces::tellAge)) {
+    if (namesakes.size() > 1
+        && !namesakes.values().stream().allMatch(SalvagedKeyspaces::recordItsVersions)) {
       Map<Long, List<String>> ids = new TreeMap<>();
       namesakes.forEach(
           (id, disks) -> ids.put(id, disks.stream().map(disk -> disk.manifest().id()).toList()));
@@ -166,7 +167,7 @@ final class SalvagedKeyspaces {
     }
   }
 
-  private static boolean tellAge(List<KeyspaceChain> disks) {
+  private static boolean recordItsVersions(List<KeyspaceChain> disks) {
     return disks.stream()
         .anyMatch(
             disk ->

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutShard;
+import dev.kvorum.kvnode.backup.LogOutline;
+import dev.kvorum.kvnode.backup.SalvageEvidence;
+import dev.kvorum.kvnode.backup.ShardCopy;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.meta.HashRange;
@@ -18,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** The choice among salvages of 0.7.0 and earlier, which don't record what was committed. */
+/** The choice among salvages. Those without {@link #committed} are as 0.7.0 has written them. */
 class RestorePlanTest {
 
   private static final long HALF = HashRange.END / 2;
@@ -88,6 +91,60 @@ class RestorePlanTest {
     KeyspaceChain older = disk("a", shard(1, 0, END, 2, 90));
     KeyspaceChain newer = disk("b", shard(1, 0, END, 2, 91));
     assertEquals(List.of("b: 1 from 0"), describe(plan(List.of("a"), older, newer)));
+  }
+
+  /** Disk c has absorbed the shard, and nothing shows whose history it continues. */
+  @Test
+  void aFurtherDiskHidesNoFork() {
+    KeyspaceChain a = committed(disk("a", shard(2, HALF, END, 2, 90)));
+    KeyspaceChain b = committed(disk("b", shard(2, HALF, END, 3, 80)));
+    KeyspaceChain c = committed(disk("c", shard(1, 0, END, 2, 95)));
+    assertThrows(CommandFailedException.class, () -> plan(a, b, c));
+    assertEquals(
+        List.of("c: 1 from 0", "b: 2 from " + HALF), describe(plan(List.of("b"), a, b, c)));
+    assertEquals(List.of("c: 1 from 0"), describe(plan(List.of("c"), a, b, c)));
+  }
+
+  @Test
+  void aChoiceForOneShardCostsNoWritesOfAnother() {
+    long quarter = END / 4;
+    KeyspaceChain a = committed(disk("a", shard(1, 0, HALF, 2, 90), shard(2, HALF, END, 2, 50)));
+    KeyspaceChain b =
+        committed(
+            disk(
+                "b",
+                shard(1, 0, HALF, 3, 80),
+                shard(2, HALF, 3 * quarter, 2, 60),
+                shard(4, 3 * quarter, END, 1, 70)));
+    assertEquals(
+        List.of("a: 1 from 0", "b: 2 from " + HALF, "b: 4 from " + 3 * quarter),
+        describe(plan(List.of("a"), a, b)));
+  }
+
+  /** Adds the evidence that all entries of its logs are committed. */
+  private static KeyspaceChain committed(KeyspaceChain disk) {
+    List<ShardCopy> copies =
+        DiskCopy.allOf(disk).stream()
+            .map(DiskCopy::facts)
+            .map(
+                copy ->
+                    new ShardCopy(
+                        copy.shard(),
+                        copy.range(),
+                        new LogOutline(
+                            copy.log().terms(),
+                            copy.log().end(),
+                            copy.log().end(),
+                            List.of(),
+                            false),
+                        copy.version(),
+                        ShardCopy.CommittedVersion.exactly(copy.version())))
+            .toList();
+    return disk(
+        disk.manifest().id(),
+        0,
+        disk.contents().keyspace(),
+        new SalvageEvidence(copies, List.of(), Map.of()));
   }
 
   @Test
@@ -161,14 +218,17 @@ class RestorePlanTest {
 
   private static KeyspaceChain disk(
       String id, String keyspaceId, long atMillis, CutShard... shards) {
+    var keyspace =
+        new CutKeyspace(
+            "default", keyspaceId, "raft", "memory", 3, 2, 0, 0, "keys", 0, List.of(shards));
+    return disk(id, atMillis, keyspace, SalvageEvidence.NONE);
+  }
+
+  private static KeyspaceChain disk(
+      String id, long atMillis, CutKeyspace keyspace, SalvageEvidence evidence) {
     var contents =
         new Manifest.Contents(
-            new CutKeyspace(
-                "default", keyspaceId, "raft", "memory", 3, 2, 0, 0, "keys", 0, List.of(shards)),
-            0,
-            "0",
-            List.of(),
-            Manifest.Chain.WHOLE);
+            keyspace, 0, "0", List.of(), Manifest.Chain.WHOLE, List.of(), evidence);
     var manifest =
         new Manifest(
             1,

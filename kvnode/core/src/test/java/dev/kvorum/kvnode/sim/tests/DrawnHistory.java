@@ -13,7 +13,8 @@ import java.util.SplittableRandom;
 
 /**
  * Draws the steps of a {@link SalvageHistory}: writes, splits, merges, moves, deposed leaders,
- * lagging followers, recoveries and drops. It keeps disks from before, within and after them.
+ * lagging followers, drops, replacing restores and recoveries. It keeps disks from before, within
+ * and after them.
  */
 public final class DrawnHistory {
 
@@ -59,7 +60,8 @@ public final class DrawnHistory {
       case 4, 5, 6, 7 -> depose();
       case 8 -> lag();
       case 9 -> move();
-      default -> changeOrders();
+      case 10 -> changeOrders();
+      default -> replaceOrders();
     }
   }
 
@@ -141,6 +143,10 @@ public final class DrawnHistory {
         });
     history.put(DEFAULT, KEYS.subList(0, KEYS.size() / 2));
     keepOne("recovered");
+  }
+
+  private void replaceOrders() {
+    history.replaceKeyspace("orders", () -> keepOne("loading"));
   }
 
   private void changeOrders() {

@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
+import dev.kvorum.kvnode.meta.RestoreCommand;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.InitialPlacement;
 import dev.kvorum.kvnode.shard.machine.Consistency;
@@ -182,6 +183,22 @@ public final class SalvageHistory implements AutoCloseable {
         new InitialPlacement(cluster.map(), _ -> true).choose(2, 3).orElseThrow();
     cluster.createKeyspace(keyspace, engine, places, mode);
     cluster.until("it serves", () -> cluster.isServing(keyspace));
+    awaitRest();
+  }
+
+  /** A restore of an empty backup takes the name of a keyspace. */
+  void replaceKeyspace(String keyspace, Runnable whileLoading) {
+    List<KeyspaceCommand.ShardNodes> places =
+        new InitialPlacement(cluster.map(), _ -> true)
+            .choose(2, 3).orElseThrow().stream().map(KeyspaceCommand.ShardNodes::new).toList();
+    long atMillis = 1_000_000L + values;
+    var create = new KeyspaceCommand.Create(keyspace, engine, places, 0, 0, 0, atMillis);
+    cluster.propose(new RestoreCommand.Begin(create, 0, true));
+    awaitRest();
+    whileLoading.run();
+    long id = cluster.map().keyspaceMadeAt(keyspace, atMillis).orElseThrow().id();
+    cluster.propose(new RestoreCommand.Replace(id, KEPT_HOURS, atMillis));
+    cluster.until("it has the name", () -> cluster.map().keyspace(id).orElseThrow().hasPlainName());
     awaitRest();
   }
 

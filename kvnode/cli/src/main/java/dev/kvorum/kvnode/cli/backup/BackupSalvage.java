@@ -109,6 +109,11 @@ final class BackupSalvage implements Callable<Integer> {
     Manifest manifest =
         new VerifiedBackupWriter(repository, node.version(), BackupWriter.PART_BYTES, err)
             .make(disk, Manifest.SALVAGE);
+    for (Manifest.Contents setAside : manifest.disk().setAside()) {
+      err.println(
+          "keyspace %s is saved too, but 'restore --all' leaves it out unless another disk shows that it serves"
+              .formatted(setAside.keyspace().name()));
+    }
     for (String name : manifest.notPointInTime()) {
       manifest
           .contents(name)

@@ -166,7 +166,7 @@ record RestorePlan(
   }
 
   private List<String> describeParts() {
-    return parts.stream().map(Part::describe).toList();
+    return parts.stream().map(part -> keyspace.name() + " from " + part.describe()).toList();
   }
 
   static String describe(CutShard shard) {

@@ -162,6 +162,7 @@ record RestorePlanner(
     }
     copies.report(warn, err);
     for (RestorePlan plan : plans) {
+      plan.describeSalvage().forEach(err::println);
       checkComplete(plan);
       new SalvagedTransactions(plan).report(warn, err);
     }
@@ -198,7 +199,6 @@ record RestorePlanner(
             ? sources.stream().flatMap(source -> RestorePlan.partsOf(source).stream()).toList()
             : copies.partsOf(name, sources);
     RestorePlan plan = RestorePlan.of(keyspace, sources, parts);
-    plan.describeSalvage().forEach(err::println);
     return plan.withNewerBackup(newerBackup(plan));
   }
 

@@ -90,7 +90,8 @@ final class RestoreReport {
 
   private static String point(RestorePlan plan) {
     Manifest first = plan.sources().getFirst().manifest();
-    return "%s %s".formatted(first.kind(), String.join(", ", plan.ids()))
+    List<String> used = plan.needed().stream().map(source -> source.manifest().id()).toList();
+    return "%s %s".formatted(first.kind(), String.join(", ", used.isEmpty() ? plan.ids() : used))
         + (first.isIncrement() ? " of " + BackupSummary.time(plan.atMillis()) : "")
         + (plan.gaps().isEmpty() ? "" : ", without " + plan.describeGaps());
   }

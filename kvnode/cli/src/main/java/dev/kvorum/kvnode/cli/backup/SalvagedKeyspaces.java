@@ -187,7 +187,7 @@ final class SalvagedKeyspaces {
     for (Cut.LeftOut each : choice.leftOut()) {
       reasons.put(
           each.name(),
-          each.reason().equals("new") ? "it has never served" : "it was dropped or replaced");
+          each.reason().equals("new") ? "it has never served" : whyDropped(each.name()));
     }
     for (RestorePoint backup : backups) {
       for (Cut.LeftOut each : backup.manifest().leftOut()) {
@@ -198,6 +198,11 @@ final class SalvagedKeyspaces {
       }
     }
     return reasons;
+  }
+
+  private static String whyDropped(String name) {
+    return "it was dropped or replaced; to get it back, restore it with --keyspace %s --as NAME"
+        .formatted(name);
   }
 
   private Stream<Manifest> manifests() {

@@ -127,7 +127,7 @@ final class DiskChoice {
         ExitCode.REFUSED,
         "the disks don't prove which has the newest keys of " + keyspaces,
         (lacksEvidence
-                ? "Salvage the disks again with this kv, which records more. Or choose"
+                ? "Salvage the disks again that an earlier kv has salvaged: this one records more. Or choose"
                 : "Choose")
             + " the disk that wins: add %s\nThe conflicting writes of the other one are then missing. To compare them, restore its backup alone, with --as."
                 .formatted(options));

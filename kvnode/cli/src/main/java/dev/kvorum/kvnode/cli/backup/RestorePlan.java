@@ -99,15 +99,29 @@ record RestorePlan(
     return sources.stream().map(source -> source.manifest().id()).toList();
   }
 
-  /** Too many where salvaged disks have the same shards. */
+  /** An estimate for several salvaged disks, and too many if they have leaderless replicas. */
   long rows() {
-    return needed().stream().mapToLong(KeyspaceChain::rows).sum();
+    return needed().stream().mapToLong(source -> Math.round(source.rows() * shareOf(source))).sum();
+  }
+
+  /** The share of a source's hashes that is restored. */
+  private double shareOf(KeyspaceChain source) {
+    double all = hashesOf(partsOf(source), source);
+    return all == 0 ? 1 : hashesOf(parts, source) / all;
+  }
+
+  private static long hashesOf(List<Part> some, KeyspaceChain source) {
+    return some.stream()
+        .filter(part -> part.source() == source)
+        .mapToLong(part -> part.shard().range().size())
+        .sum();
   }
 
   /** The progress after so many rows. */
   LongFunction<ByteProgress> progress() {
     long rows = rows();
-    long bytes = needed().stream().mapToLong(KeyspaceChain::bytes).sum();
+    long bytes =
+        needed().stream().mapToLong(source -> Math.round(source.bytes() * shareOf(source))).sum();
     return done -> ByteProgress.ofShare(done, rows, bytes);
   }
 

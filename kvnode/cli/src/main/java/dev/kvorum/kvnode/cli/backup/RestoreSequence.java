@@ -157,9 +157,13 @@ record RestoreSequence(
     for (int i = 0; i < plans.size(); i++) {
       RestorePlan plan = plans.get(i);
       err.println(
-          "keyspace %d of %d: %s, %s"
+          "keyspace %d of %d: %s, %s%s"
               .formatted(
-                  i + 1, plans.size(), plan.keyspace().name(), RowProgress.count(plan.rows())));
+                  i + 1,
+                  plans.size(),
+                  plan.keyspace().name(),
+                  plan.needed().size() > 1 ? "about " : "",
+                  RowProgress.count(plan.rows())));
       KeyspaceList keyspaces = restore.keyspaces();
       report.add(withRemark(restore.run(plan, destination(plan, keyspaces)), keyspaces));
     }

@@ -116,7 +116,11 @@ record SalvagedKeys(List<KeyspaceChain> disks) {
     for (KeyspaceChain disk : disks) {
       disk.contents()
           .replicas()
-          .forEach(replica -> lines.add(disk.manifest().id() + ": " + describe(replica)));
+          .forEach(
+              replica ->
+                  lines.add(
+                      "%s from %s: %s"
+                          .formatted(keyspace().name(), disk.manifest().id(), describe(replica))));
     }
     Map<Long, Integer> whole = new TreeMap<>();
     replicas()

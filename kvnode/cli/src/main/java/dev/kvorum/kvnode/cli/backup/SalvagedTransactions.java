@@ -87,7 +87,7 @@ final class SalvagedTransactions {
     doubts.forEach(err::println);
     if (!doubts.isEmpty()) {
       warn.accept(
-          "keyspace %s has %s of transactions that may be incomplete; the output of the restore names the keys"
+          "keyspace %s has %s of open transactions, whose keys are named above; if its shards are of different moments, other transactions may be incomplete too"
               .formatted(plan.keyspace().name(), RowProgress.count(doubts.size())));
     }
   }

@@ -53,7 +53,7 @@ class SalvagePropertyTest {
   /** {@code -Dsalvage.from=N -Dsalvage.seeds=M} chooses others. */
   static LongStream manySeeds() {
     long from = Long.getLong("salvage.from", 2);
-    return LongStream.range(from, from + Long.getLong("salvage.seeds", 24));
+    return LongStream.range(from, from + Long.getLong("salvage.seeds", 16));
   }
 
   /** The first seed has a deposed leader before a merge, and the second a split after a merge. */

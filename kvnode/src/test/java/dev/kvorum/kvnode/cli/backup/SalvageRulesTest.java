@@ -91,8 +91,11 @@ class SalvageRulesTest {
   @ParameterizedTest
   @EnumSource
   void aReplicaThatTheSavedMapHasDroppedIsSalvaged(EngineKind engine) throws Exception {
-    try (var history = new SalvageHistory(engine, 1)) {
-      assertHasAllWrites(history, List.of(new RareDisks(history).replicaThatTheMapHasDropped()));
+    for (KeyspaceMode mode : KeyspaceMode.values()) {
+      try (var history = new SalvageHistory(engine, 1)) {
+        List<Disk> disk = List.of(new RareDisks(history).replicaThatTheMapHasDropped(mode));
+        assertHasAllWrites(history, disk, new SalvageBench(folder.resolve(mode.name()), disk));
+      }
     }
   }
 

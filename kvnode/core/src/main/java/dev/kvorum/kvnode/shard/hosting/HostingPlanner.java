@@ -116,8 +116,7 @@ final class HostingPlanner {
 
   /** Not if the map has put another replica in its place, as it does with a damaged one. */
   private void placeBesideMap(long replica, long shard, Keyspace keyspace) {
-    if (!keyspace.isLeaderless()
-        && placed.values().stream().noneMatch(each -> each.id() == shard)) {
+    if (placed.values().stream().noneMatch(each -> each.id() == shard)) {
       placed.put(replica, ShardDescriptor.retired(shard, keyspace.name()));
     }
   }

@@ -6,6 +6,7 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.IntendedRole;
+import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.NextIds;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
@@ -81,10 +82,11 @@ public record RareDisks(SalvageHistory history) {
   }
 
   /** A node has saved the map in which its replica has moved away, and has yet to delete that. */
-  public Disk replicaThatTheMapHasDropped() {
-    ShardDescriptor shard = history.shard(0);
+  public Disk replicaThatTheMapHasDropped(KeyspaceMode mode) {
+    history.create("orders", mode);
+    ShardDescriptor shard = history.cluster().map().shardsOf("orders").getFirst();
     SimNode node = history.nodesOf(shard).getFirst();
-    history.put(DEFAULT, KEYS);
+    history.put("orders", KEYS);
     Disk before = history.keep("dropped", node);
     history.cluster().beginMove(shard.id(), node, history.cluster().spareFor(shard.id()));
     history.cluster().until("it has moved", () -> !history.cluster().isPlaced(shard.id(), node));

@@ -37,10 +37,10 @@ final class HistoryMutations {
   static Mutation skipsExpiredKeys() {
     return Mutation.replaces(
         "shard.machine.ShardView",
-        "changedRow",
+        "rowIn",
         "shard.machine.BackupRow.deletion",
         (code, call) ->
-            code.aload(3)
+            code.aload(4)
                 .invokestatic(
                     Mutation.type(BROKEN),
                     "deletionIfAbsent",

@@ -335,6 +335,8 @@ final class OfflineReplicas implements AutoCloseable {
       local.replicas().forEach(replica -> replica.knowCommitted(Long.MAX_VALUE));
       local.leaderlessReplicas().forEach(replica -> replica.knowCommitted(Long.MAX_VALUE));
       LockSupport.parkNanos(POLL_NANOS);
+      // The review that a split asks for may run before the parent's new state shows the child.
+      replicas.review();
       CompletableFuture.runAsync(() -> {}, background.queues()).join(); // replicas are opened there
       refuseDamage();
       Map<Long, Long> applied = new HashMap<>();

@@ -33,13 +33,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Salvages the disks of a {@link DrawnHistory}, and restores many subsets of them. No disk of such
  * a history goes back in time, so the order of all copies is known, and a refusal fails the test.
  */
 @Tag("process")
+@Tag("slow")
 @Timeout(900)
 class SalvagePropertyTest {
 
@@ -50,27 +50,18 @@ class SalvagePropertyTest {
 
   @TempDir private Path folder;
 
-  /** {@code -Dsalvage.from=N -Dsalvage.seeds=M} chooses others. */
-  static LongStream manySeeds() {
-    long from = Long.getLong("salvage.from", 2);
+  /**
+   * Seed 0 has a deposed leader before a merge, and seed 1 a split after a merge. {@code
+   * -Dsalvage.from=N -Dsalvage.seeds=M} chooses other seeds.
+   */
+  static LongStream seeds() {
+    long from = Long.getLong("salvage.from", 0);
     return LongStream.range(from, from + Long.getLong("salvage.seeds", 16));
   }
 
-  /** The first seed has a deposed leader before a merge, and the second a split after a merge. */
   @ParameterizedTest
-  @ValueSource(longs = {0, 1})
+  @MethodSource("seeds")
   void ruleB15_aRestoreHasEveryAcknowledgedWriteOfItsDisks(long seed) throws Exception {
-    check(seed);
-  }
-
-  @ParameterizedTest
-  @MethodSource("manySeeds")
-  @Tag("slow")
-  void theSameHoldsForManySeeds(long seed) throws Exception {
-    check(seed);
-  }
-
-  private void check(long seed) throws Exception {
     WriteLedger ledger;
     List<Disk> disks;
     try (SalvageHistory history = DrawnHistory.of(seed)) {

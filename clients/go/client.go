@@ -55,7 +55,7 @@ func New(config Config) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("kvorum: %w", err)
 	}
-	pool, err := newPool(config.Endpoints)
+	pool, err := newPool(config.Endpoints, config.defaultScheme())
 	if err != nil {
 		return nil, fmt.Errorf("kvorum: %w", err)
 	}

@@ -15,7 +15,8 @@ import (
 //
 // When fmt or slog prints a Config, the text has neither the token nor the values of the headers.
 type Config struct {
-	// Endpoints are the URLs of nodes or load balancers.
+	// Endpoints are the URLs of nodes or load balancers. One without a scheme speaks TLS if a CA or
+	// TLSName is set, or if Transport is an [http.Transport] with CAs or a client certificate.
 	Endpoints []string
 	// Token is a user's token. TokenFile takes precedence, and may be replaced at any time.
 	Token, TokenFile string
@@ -67,6 +68,20 @@ func ConfigFromEnv() Config {
 		config.Token = token
 	}
 	return config
+}
+
+// defaultScheme is that of an endpoint like host:port. Without TLS its token would travel in the clear,
+// although the application has named a CA.
+func (c Config) defaultScheme() string {
+	wantsTLS := c.CA != "" || c.CAFile != "" || c.TLSName != ""
+	if transport, ok := c.Transport.(*http.Transport); ok && transport.TLSClientConfig != nil {
+		own := transport.TLSClientConfig
+		wantsTLS = wantsTLS || own.RootCAs != nil || len(own.Certificates) > 0 || own.GetClientCertificate != nil
+	}
+	if wantsTLS {
+		return "https"
+	}
+	return "http"
 }
 
 // Format prints the same text for every verb, without the token and the values of the headers.

@@ -2,11 +2,16 @@ package kvorum_test
 
 import (
 	"bytes"
+	"context"
+	"crypto/tls"
+	"encoding/pem"
 	"fmt"
 	"hash/crc32"
 	"log/slog"
 	"net/http"
+	"net/http/httptest"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -53,4 +58,48 @@ func TestPrintingShowsNoSecret(t *testing.T) {
 	}
 	equal(t, regexp.MustCompile("kvt_|sesame").FindString(text.String()), "")
 	equal(t, strings.Contains(text.String(), "X-Gateway-Key"), true)
+}
+
+func TestAnEndpointWithoutASchemeSpeaksTLSIfTLSIsConfigured(t *testing.T) {
+	server := httptest.NewTLSServer(nil)
+	server.Close()
+	ca := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))
+	caFile := filepath.Join(t.TempDir(), "ca.crt")
+	equal(t, os.WriteFile(caFile, []byte(ca), 0o600), nil)
+	withCertificate := &http.Transport{TLSClientConfig: &tls.Config{Certificates: server.TLS.Certificates}}
+	for name, each := range map[string]struct {
+		config   kvorum.Config
+		endpoint string
+		want     string
+	}{
+		"nothing":       {kvorum.Config{}, "kv:8443", "http"},
+		"a CA":          {kvorum.Config{CA: ca}, "kv:8443", "https"},
+		"a file of CAs": {kvorum.Config{CAFile: caFile}, "kv:8443", "https"},
+		"a name":        {kvorum.Config{TLSName: "kv"}, "kv:8443", "https"},
+		"a certificate": {kvorum.Config{Transport: withCertificate}, "kv:8443", "https"},
+		"a scheme":      {kvorum.Config{CA: ca}, "http://kv:8080", "http"},
+	} {
+		ctx, cancel := context.WithCancel(t.Context())
+		schemes := make(schemeRecorder, 1)
+		each.config.Endpoints = []string{each.endpoint}
+		each.config.WrapTransport = func(http.RoundTripper) http.RoundTripper { return schemes }
+		keyspace := connect(t, each.config)
+		go keyspace.Get(ctx, "a")
+		if got := <-schemes; got != each.want {
+			t.Errorf("with %s, the scheme is %s", name, got)
+		}
+		cancel()
+	}
+}
+
+// A schemeRecorder sends nothing, and keeps the scheme of the first request.
+type schemeRecorder chan string
+
+func (r schemeRecorder) RoundTrip(request *http.Request) (*http.Response, error) {
+	select {
+	case r <- request.URL.Scheme:
+	default:
+	}
+	<-request.Context().Done()
+	return nil, request.Context().Err()
 }

@@ -20,15 +20,16 @@ type pool struct {
 // retryAfters has the times until which endpoints have asked a caller to wait.
 type retryAfters map[*endpoint]time.Time
 
-func newPool(texts []string) (*pool, error) {
+// newPool gives the scheme to the endpoints that are written without one.
+func newPool(texts []string, scheme string) (*pool, error) {
 	if len(texts) == 0 {
-		texts = []string{"127.0.0.1:8081", "127.0.0.1:8082", "127.0.0.1:8083"}
+		texts = []string{"http://127.0.0.1:8081", "http://127.0.0.1:8082", "http://127.0.0.1:8083"}
 	}
 	p := &pool{}
 	p.turn.Store(uint64(rand.IntN(len(texts))))
 	for i, text := range texts {
 		if !strings.Contains(text, "://") {
-			text = "http://" + text
+			text = scheme + "://" + text
 		}
 		u, err := url.Parse(strings.TrimRight(text, "/"))
 		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || strings.ContainsAny(text, "@?#") {

@@ -41,6 +41,18 @@ def get(serve):
     return get_from_node
 
 
+@pytest.mark.parametrize("setting", ["ca", "ca_file"])
+def test_an_endpoint_without_a_scheme_speaks_tls_if_a_ca_is_set(setting, serve, tmp_path):
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    ROOT.issue_cert("127.0.0.1").configure_cert(tls)
+    ROOT.cert_pem.write_to_path(tmp_path / "ca.crt")
+    value = ROOT.cert_pem.bytes().decode() if setting == "ca" else tmp_path / "ca.crt"
+    config = replace(serve(ScriptedNode(answer("ok get")), tls=tls).config, **{setting: value})
+    assert "://" not in config.endpoints[0]
+    with kvorum.Client(config) as client:
+        assert client.keyspace().get("a").text == "5"
+
+
 @pytest.mark.parametrize(
     ("trusted", "issuer"),
     [

@@ -27,7 +27,9 @@ class Cluster:
             raise ValueError("timeout must be above 0 and finite, and max_calls at least 1")
         if isinstance(config.endpoints, str) or not config.endpoints:
             raise ValueError("endpoints must be a list of URLs")
-        self.endpoints = [Endpoint(url) for url in config.endpoints]
+        # Otherwise the token would travel in the clear, although the application has named a CA.
+        scheme = "https" if config.ca or config.ca_file or config.tls_name else "http"
+        self.endpoints = [Endpoint(url, scheme) for url in config.endpoints]
         self.headers = _OWN_HEADERS | checked_headers(config.headers)
         self._call_headers = config.call_headers
         self.token = Credential(config.token_file, config.token, parse_token)

@@ -10,7 +10,7 @@ log = logging.getLogger("kvorum")
 
 Seconds = float | timedelta
 
-LOCAL_ENDPOINTS = ("127.0.0.1:8081", "127.0.0.1:8082", "127.0.0.1:8083")
+LOCAL_ENDPOINTS = ("http://127.0.0.1:8081", "http://127.0.0.1:8082", "http://127.0.0.1:8083")
 
 
 @dataclass(kw_only=True)
@@ -18,7 +18,10 @@ class Config:
     """The settings of a client. The defaults reach `kv local`: only `from_env` reads the environment."""
 
     endpoints: Sequence[str] = LOCAL_ENDPOINTS
-    """The URLs of nodes or load balancers. A URL may have a path, under which a gateway serves the cluster."""
+    """The URLs of nodes or load balancers. A URL may have a path, under which a gateway serves the cluster.
+
+    One without a scheme speaks TLS if a CA or `tls_name` is set.
+    """
     token: str = field(default="", repr=False)
     token_file: str | os.PathLike[str] = ""
     """Takes precedence over `token`, and may be replaced at any time."""

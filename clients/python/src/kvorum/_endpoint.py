@@ -26,11 +26,11 @@ _URL = re.compile(
 class Endpoint:
     """Threads update the health without a lock. An update that is lost costs at most one more attempt."""
 
-    def __init__(self, url: str) -> None:
+    def __init__(self, url: str, default_scheme: str = "http") -> None:
         found = _URL.fullmatch(url)
         if not found or not 0 < int(found["port"] or 1) < 65536:
             raise ValueError("an endpoint must be a URL like https://kv.example.org:8443")
-        scheme = (found["scheme"] or "http").lower()
+        scheme = (found["scheme"] or default_scheme).lower()
         host = found["host"].lower().encode("idna").decode()
         self.has_tls = scheme == "https"
         self.host = host.strip("[]")

@@ -67,7 +67,8 @@ public final class KvorumBuilder {
    * Sets the client ports of nodes, or of load balancers before them. The client uses all addresses
    * of a name, so a headless Service is enough. The default is the three nodes of {@code kv local}.
    *
-   * @param urls each as {@code https://host:8443}, or several with commas between them
+   * @param urls each as {@code https://host:8443}, or several with commas between them. Without a
+   *     scheme, an endpoint speaks TLS if a CA, a certificate or a TLS name is set
    */
   public KvorumBuilder endpoints(String... urls) {
     return set(ENDPOINTS, String.join(",", urls));
@@ -196,9 +197,9 @@ public final class KvorumBuilder {
    * @throws IllegalArgumentException if an endpoint is no URL, or a file is unusable
    */
   public Kvorum build() {
-    List<Endpoint> endpoints = Endpoint.parseList(variables.getOrDefault(ENDPOINTS, ""));
-    Credentials files =
-        new CredentialFiles(Map.copyOf(variables)).load(endpoints, RELOAD_INTERVAL, warnings);
+    var given = new CredentialFiles(Map.copyOf(variables));
+    List<Endpoint> endpoints = given.endpoints(variables.getOrDefault(ENDPOINTS, ""));
+    Credentials files = given.load(endpoints, RELOAD_INTERVAL, warnings);
     List<Endpoint> withTls = new ArrayList<>();
     for (Endpoint endpoint : endpoints) {
       withTls.add(

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
@@ -39,6 +40,16 @@ public record CredentialFiles(Map<String, String> variables) {
   private static final int TOKEN_CHARS = 90;
   private static final int CRC_CHARS = 8;
   private static final int TOKEN_FILE_BYTES_MAX = 4 << 10;
+
+  /**
+   * Reads a list of endpoints. One without a scheme speaks TLS if any setting for TLS is given.
+   * Otherwise its token would travel in the clear, although the user has named a CA.
+   */
+  public List<Endpoint> endpoints(String urls) {
+    boolean wantsTls =
+        Stream.of(CA, CA_PEM, CERT, KEY, TLS_NAME).anyMatch(name -> value(name).isPresent());
+    return Endpoint.parseList(urls, wantsTls ? "https" : "http");
+  }
 
   /**
    * The files of TLS are read only if an endpoint needs them.

@@ -33,11 +33,18 @@ public record Endpoint(String host, int port, boolean isSecure, Credentials cred
 
   /** Reads a list like {@code http://127.0.0.1:8081,http://127.0.0.1:8082}. */
   public static List<Endpoint> parseList(String urls) {
+    return parseList(urls, "http");
+  }
+
+  /**
+   * @param scheme of the endpoints that are written as {@code host:port}
+   */
+  public static List<Endpoint> parseList(String urls, String scheme) {
     List<Endpoint> endpoints =
         Arrays.stream(urls.split(","))
             .map(String::strip)
             .filter(url -> !url.isEmpty())
-            .map(Endpoint::parse)
+            .map(url -> parse(url, scheme))
             .toList();
     if (endpoints.isEmpty()) {
       throw new IllegalArgumentException(
@@ -48,9 +55,13 @@ public record Endpoint(String host, int port, boolean isSecure, Credentials cred
 
   /** Reads {@code http://host:port}, {@code https://host:port} or {@code host:port}. */
   public static Endpoint parse(String url) {
+    return parse(url, "http");
+  }
+
+  private static Endpoint parse(String url, String scheme) {
     URI uri;
     try {
-      uri = new URI(url.contains("://") ? url : "http://" + url);
+      uri = new URI(url.contains("://") ? url : scheme + "://" + url);
     } catch (URISyntaxException unreadable) {
       throw new IllegalArgumentException(
           "'" + url + "' is no URL; write for example http://127.0.0.1:8081");

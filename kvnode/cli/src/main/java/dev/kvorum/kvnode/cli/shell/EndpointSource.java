@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.shell;
 
+import dev.kvorum.client.call.CredentialFiles;
 import dev.kvorum.client.http.Endpoint;
 import java.util.List;
 import java.util.Optional;
@@ -18,8 +19,11 @@ public record EndpointSource(String option, String variable, String local) {
    */
   public List<Endpoint> endpoints(Optional<String> given, CommandEnvironment commandEnvironment) {
     try {
+      List<Endpoint> endpoints =
+          new CredentialFiles(commandEnvironment.environment())
+              .endpoints(urls(given, commandEnvironment));
       return new CredentialVariables(commandEnvironment.environment())
-          .applyTo(Endpoint.parseList(urls(given, commandEnvironment)), commandEnvironment.err());
+          .applyTo(endpoints, commandEnvironment.err());
     } catch (IllegalArgumentException wrong) {
       throw usage(wrong);
     }

@@ -21,7 +21,7 @@ final class ReadParameters {
   @Option(
       names = "--encoding",
       paramLabel = "NAME",
-      description = "Such as utf-16 or windows-1250. Else found: Unicode or windows-1252.")
+      description = "Such as utf-16 or windows-1250. Default: UTF-8. A byte order mark wins.")
   private Optional<String> encoding = Optional.empty();
 
   @Option(

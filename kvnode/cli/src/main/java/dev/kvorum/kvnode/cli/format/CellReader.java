@@ -98,8 +98,8 @@ final class CellReader implements Closeable {
   static UnreadableFileException undecodable(long line) {
     return new UnreadableFileException(
         line,
-        "its bytes are no characters of the file's encoding",
-        "Say which it is, for example --encoding windows-1250.");
+        "these bytes are no text in the file's encoding",
+        "Name the encoding, as in --encoding windows-1252 for Western Europe or windows-1250 for Central Europe. Save a spreadsheet as CSV, and unpack a compressed file.");
   }
 
   @Override

@@ -32,16 +32,13 @@ public final class InputFile {
     this.layout = layout;
   }
 
-  /** A file that can be read again. All of it is looked at for its encoding. */
+  /** A file that can be read again. */
   public static InputFile of(Path file, ReadOptions options) throws IOException {
-    TextEncoding encoding;
     byte[] sample;
-    try (InputStream all = Files.newInputStream(file)) {
-      encoding = TextEncoding.detect(all, options.encoding());
-    }
     try (InputStream beginning = Files.newInputStream(file)) {
       sample = beginning.readNBytes(SAMPLE_BYTES);
     }
+    TextEncoding encoding = TextEncoding.of(sample, options.encoding());
     long size = Files.size(file);
     Layout layout =
         new LayoutFinder(options)
@@ -49,12 +46,11 @@ public final class InputFile {
     return new InputFile(() -> Files.newInputStream(file), OptionalLong.of(size), encoding, layout);
   }
 
-  /** A stream that can be read once. Its encoding is that of its beginning. */
+  /** A stream that can be read once. */
   public static InputFile of(InputStream stream, ReadOptions options) throws IOException {
     byte[] sample = stream.readNBytes(SAMPLE_BYTES);
     boolean whole = sample.length < SAMPLE_BYTES;
-    TextEncoding encoding =
-        TextEncoding.detect(new ByteArrayInputStream(sample), options.encoding());
+    TextEncoding encoding = TextEncoding.of(sample, options.encoding());
     Layout layout =
         new LayoutFinder(options).find(new Sample(sample, whole, encoding, Optional.empty()));
     InputStream all = new SequenceInputStream(new ByteArrayInputStream(sample), stream);

@@ -15,18 +15,16 @@ import java.util.Optional;
  */
 record TextEncoding(Charset charset, int markBytes) {
 
-  private static final int BUFFER_BYTES = 64 << 10;
-
   private static final byte[] UTF_8_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
   private static final byte[] UTF_16LE_MARK = {(byte) 0xff, (byte) 0xfe};
   private static final byte[] UTF_16BE_MARK = {(byte) 0xfe, (byte) 0xff};
 
   /**
-   * @param file or its beginning; read as far as needed
-   * @param asked wins over a guess, but not over a byte order mark, which is none
+   * The encoding that a byte order mark names, else the one that the user asks for, else UTF-8.
+   *
+   * @param head the beginning of the file
    */
-  static TextEncoding detect(InputStream file, Optional<Charset> asked) throws IOException {
-    byte[] head = file.readNBytes(BUFFER_BYTES);
+  static TextEncoding of(byte[] head, Optional<Charset> asked) throws UnreadableFileException {
     if (beginsWith(head, UTF_8_MARK)) {
       return new TextEncoding(StandardCharsets.UTF_8, UTF_8_MARK.length);
     }
@@ -36,7 +34,14 @@ record TextEncoding(Charset charset, int markBytes) {
     if (beginsWith(head, UTF_16BE_MARK)) {
       return new TextEncoding(StandardCharsets.UTF_16BE, UTF_16BE_MARK.length);
     }
-    return new TextEncoding(asked.isPresent() ? asked.get() : guess(head, file), 0);
+    // UTF-16 without a mark would pass for UTF-8, with a zero byte beside each Latin letter.
+    if (asked.isEmpty() && head.length > 1 && (head[0] == 0 || head[1] == 0)) {
+      throw new UnreadableFileException(
+          1,
+          "this is no text in UTF-8",
+          "If it is UTF-16, add --encoding utf-16le or --encoding utf-16be.");
+    }
+    return new TextEncoding(asked.orElse(StandardCharsets.UTF_8), 0);
   }
 
   /** Bytes that can't be decoded are an error of the reader, never other characters. */
@@ -47,15 +52,5 @@ record TextEncoding(Charset charset, int markBytes) {
 
   private static boolean beginsWith(byte[] head, byte[] mark) {
     return head.length >= mark.length && Arrays.equals(head, 0, mark.length, mark, 0, mark.length);
-  }
-
-  private static Charset guess(byte[] head, InputStream rest) throws IOException {
-    if (head.length > 1 && head[0] != 0 && head[1] == 0) { // Latin letters have a zero byte there
-      return StandardCharsets.UTF_16LE;
-    }
-    if (head.length > 1 && head[0] == 0 && head[1] != 0) {
-      return StandardCharsets.UTF_16BE;
-    }
-    return EncodingGuess.of(head, rest);
   }
 }

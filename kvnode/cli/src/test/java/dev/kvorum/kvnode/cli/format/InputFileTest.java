@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,40 +90,53 @@ class InputFileTest {
   }
 
   @Test
-  void encodingsAreFoundFromTheBytes() throws IOException {
+  void aByteOrderMarkOrTheUserNamesTheEncoding() throws IOException {
     String text = "key,value\r\nu/1,Ada Größe\r\nu/2,Bob\r\n";
     for (String name : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "windows-1252")) {
-      byte[] plain = text.getBytes(Charset.forName(name));
-      assertEquals(ADA_AND_BOB, rows(plain, ReadOptions.NONE), name);
+      assertEquals(ADA_AND_BOB, rows(text.getBytes(name), encoded(name)), name);
       if (name.startsWith("UTF")) {
-        byte[] marked = ("\ufeff" + text).getBytes(Charset.forName(name));
+        byte[] marked = ("\ufeff" + text).getBytes(name);
         assertEquals(ADA_AND_BOB, rows(marked, ReadOptions.NONE), name + " with a mark");
+        assertEquals(ADA_AND_BOB, rows(marked, encoded("windows-1250")), name + " with a mark");
       }
     }
   }
 
   @Test
-  void oneLetterOfWindowsAtTheEndOfALargeFileIsEnough() throws IOException {
-    String text = "key,value\n" + "a,1\n".repeat(100_000) + "b,Größe\n";
-    Path file = folder.resolve("large");
-    Files.write(file, text.getBytes(Charset.forName("windows-1252")));
-    assertEquals("b=Größe", rows(InputFile.of(file, ReadOptions.NONE)).getLast());
+  void otherBytesThanUtf8AreRefusedWithTheirLineAndTheOption() throws IOException {
+    String filler = "a,1\n".repeat(100_000);
+    Map<String, Long> lines =
+        Map.of(
+            "key,value\na,1\nb,Łódź\nc,3\n",
+            3L,
+            "key,value\n" + filler + "b,Łódź\n",
+            100_002L,
+            "{\"key\":\"a\",\"value\":\"1\"}\n{\"key\":\"b\",\"value\":\"Łódź\"}\n",
+            2L);
+    for (Map.Entry<String, Long> each : lines.entrySet()) {
+      byte[] bytes = each.getKey().getBytes("windows-1250");
+      assertRefusedForItsEncoding(bytes, each.getValue());
+      assertTrue(rows(bytes, encoded("windows-1250")).contains("b=Łódź"));
+    }
+    assertRefusedForItsEncoding("key,value\na,1\n".getBytes(StandardCharsets.UTF_16LE), 1);
+    assertRefusedForItsEncoding("key,value\na,1\n".getBytes(StandardCharsets.UTF_16BE), 1);
   }
 
-  @Test
-  void lineOfUndecodableBytesIsNamed() {
-    byte[] text = "key,value\na,1\nb,Gr\u00f6\nc,3\n".getBytes(StandardCharsets.ISO_8859_1);
-    ReadOptions utf8 =
-        new ReadOptions(
-            Optional.empty(),
-            Optional.of(StandardCharsets.UTF_8),
-            Optional.empty(),
-            Optional.empty(),
-            new HeaderChoice.Find(),
-            Optional.empty(),
-            Optional.empty());
-    var refused = assertThrows(UnreadableFileException.class, () -> rows(text, utf8));
-    assertEquals(3, refused.line());
+  private void assertRefusedForItsEncoding(byte[] bytes, long line) {
+    var refused = assertThrows(UnreadableFileException.class, () -> rows(bytes, ReadOptions.NONE));
+    assertEquals(line, refused.line());
+    assertTrue(refused.advice().contains("--encoding"), refused::advice);
+  }
+
+  private static ReadOptions encoded(String charset) {
+    return new ReadOptions(
+        Optional.empty(),
+        Optional.of(Charset.forName(charset)),
+        Optional.empty(),
+        Optional.empty(),
+        new HeaderChoice.Find(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   @Test

@@ -366,13 +366,6 @@ final class BalancerContext implements NodeRoom.Reports {
     return shard.replicas().stream().flatMap(place -> ownReport(shard, place).stream());
   }
 
-  /** Whether the nodes of all replicas that stay report them. */
-  boolean hasAllReports(ShardDescriptor shard) {
-    return shard.replicas().stream()
-        .filter(place -> place.standing() != IntendedRole.LEAVING)
-        .allMatch(place -> ownReport(shard, place).isPresent());
-  }
-
   /** The report of the replica's own node. */
   Optional<ClusterObservation.OwnReport> ownReport(ShardDescriptor shard, Placement place) {
     return seenOf(shard, place).flatMap(ReplicaSeen::ownReport);

@@ -149,31 +149,26 @@ final class KeyspaceProgress {
         : Optional.empty();
   }
 
-  /** The quota is checked while all replicas are known: a missing one would make room. */
+  /** A full keyspace stays so while the size of a shard is unknown, as during an election. */
   private static Optional<BalancerStep> checkQuota(
       BalancerContext balancerContext, Keyspace keyspace) {
     if (keyspace.quotaBytes() == 0 || keyspace.isDropped()) {
       return Optional.empty();
     }
-    long bytes =
-        balancerContext
-            .state()
-            .allShardsOf(keyspace.name())
-            .flatMap(shard -> balancerContext.ownReports(shard))
-            .mapToLong(ClusterObservation.OwnReport::bytes)
-            .sum();
-    boolean full = bytes > keyspace.quotaBytes();
-    boolean isKnown =
-        full
-            || balancerContext
-                .state()
-                .allShardsOf(keyspace.name())
-                .allMatch(balancerContext::hasAllReports);
-    return full != keyspace.full() && isKnown
+    KeyspaceSize size =
+        KeyspaceSize.of(
+            balancerContext.state(),
+            keyspace,
+            (shard, place) ->
+                balancerContext
+                    .ownReport(shard, place)
+                    .map(own -> new KeyspaceSize.Report(own.bytes(), own.adopting())));
+    boolean full = size.bytes() > keyspace.quotaBytes();
+    return full != keyspace.full() && (full || size.isComplete())
         ? balancerContext.commit(
             new KeyspaceStep.MarkFull(keyspace.id(), full),
             "keyspace %s has %d bytes of %d"
-                .formatted(keyspace.name(), bytes, keyspace.quotaBytes()))
+                .formatted(keyspace.name(), size.bytes(), keyspace.quotaBytes()))
         : Optional.empty();
   }
 }

@@ -61,6 +61,9 @@ final class BalancerFixture {
   /** Of each replica. */
   long bytes;
 
+  /** Replicas whose size is not {@link #bytes}. */
+  final Map<Long, Long> bytesByReplica = new HashMap<>();
+
   LongFunction<NodeCapacity> capacity = _ -> NodeCapacity.UNKNOWN;
 
   /** Dropped keyspaces whose current hour is over. */
@@ -195,7 +198,7 @@ final class BalancerFixture {
                       new OwnReport(
                           staleEpoch.contains(place.replica()) ? 0 : shard.epoch(),
                           adopting.contains(place.replica()),
-                          bytes,
+                          bytesByReplica.getOrDefault(place.replica(), bytes),
                           Optional.ofNullable(leaderless.get(place.replica())),
                           written.contains(place.replica()),
                           Stream.ofNullable(unwritten.get(place.replica())).toList()))

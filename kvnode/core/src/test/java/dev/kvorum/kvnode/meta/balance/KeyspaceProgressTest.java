@@ -85,14 +85,61 @@ class KeyspaceProgressTest {
     cluster.does(new SetQuota(Keyspace.FIRST, 2_999));
     cluster.next(new MarkFull(Keyspace.FIRST, true)).assertNoStep();
     cluster.bytes = 900;
-    cluster.untold.add(cluster.shard(1).replicas().getFirst().replica());
-    cluster.assertNoStep();
-    cluster.untold.clear();
     cluster.next(new MarkFull(Keyspace.FIRST, false)).assertNoStep();
     cluster.bytes = 2_000;
     cluster.next(new MarkFull(Keyspace.FIRST, true));
     cluster.untold.add(cluster.shard(1).replicas().getFirst().replica());
     cluster.does(new SetQuota(Keyspace.FIRST, 20_000)).assertNoStep();
     assertFalse(cluster.state.keyspace(Keyspace.FIRST).orElseThrow().full());
+  }
+
+  @Test
+  void aMajorityMakesRoomInAFullKeyspace() {
+    fill();
+    cluster.untold.add(replica(0));
+    cluster.assertNoStep();
+    cluster.bytesByReplica.put(replica(1), 10L);
+    cluster.assertNoStep();
+    cluster.bytesByReplica.put(replica(2), 10L);
+    cluster.next(new MarkFull(Keyspace.FIRST, false)).assertNoStep();
+  }
+
+  @Test
+  void aShardOfUnknownSizeMakesNoRoom() {
+    fill();
+    cluster.bytes = 10;
+    cluster.withoutLeader.add(1L);
+    cluster.assertNoStep();
+    cluster.withoutLeader.clear();
+    cluster.untold.addAll(List.of(replica(0), replica(1)));
+    cluster.assertNoStep();
+  }
+
+  @Test
+  void oneLargeReplicaFillsNoKeyspaceWhicheverNodeStops() {
+    cluster.bytes = 10;
+    cluster.bytesByReplica.put(replica(0), 5_000L);
+    cluster.does(new SetQuota(Keyspace.FIRST, 2_999)).assertNoStep();
+    for (int stopped = 0; stopped < 3; stopped++) {
+      cluster.untold.clear();
+      cluster.untold.add(replica(stopped));
+      cluster.assertNoStep();
+    }
+  }
+
+  @Test
+  void aQuotaHoldsWhileANodeIsDown() {
+    cluster.untold.add(replica(0));
+    fill();
+  }
+
+  private void fill() {
+    cluster.bytes = 1_000;
+    cluster.does(new SetQuota(Keyspace.FIRST, 2_999));
+    cluster.next(new MarkFull(Keyspace.FIRST, true));
+  }
+
+  private long replica(int index) {
+    return cluster.shard(1).replicas().get(index).replica();
   }
 }

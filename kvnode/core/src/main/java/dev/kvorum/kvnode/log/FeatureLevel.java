@@ -191,6 +191,9 @@ public final class FeatureLevel {
   /** A forwarded write may ask the leader to wait only briefly for a locked key. */
   public static final int SHORT_LOCK_WAITS = 7;
 
+  /** Puts that keep the deadline of their key. */
+  public static final int KEPT_TTLS = 8;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 8;
 

@@ -10,6 +10,11 @@ public final class TtlText {
 
   public static final String FORM = "a duration from 1s to 3650d, such as 30s, 15m or 7d, or none";
 
+  /** In place of a put's TTL: the key keeps the one that it has. */
+  public static final String KEEP = "keep";
+
+  public static final String FORM_OF_PUT = FORM + ", or " + KEEP;
+
   private static final Duration MIN = Duration.ofSeconds(1);
   public static final Duration MAX = Duration.ofDays(3650);
 

@@ -23,6 +23,8 @@ public enum Feature {
   WRITERS(16),
   /** Clients use transactions across shards, and snapshots. Only kinds turn this on. */
   TRANSACTIONS(0),
+  /** A client sends puts that keep the TTL of their keys. */
+  KEPT_TTLS(3, TRANSACTIONS),
   /**
    * The history keeps values, for watches of all changes and for increments. Only kinds turn this
    * on.

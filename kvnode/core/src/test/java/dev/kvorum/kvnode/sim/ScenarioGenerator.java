@@ -84,6 +84,13 @@ final class ScenarioGenerator {
   ScenarioGenerator(RandomStreams streams) {
     this.streams = streams;
     kind = streams.kind();
+    if (kind == Kind.RECORDED && streams.deciding(Feature.TRANSACTIONS).nextBoolean()) {
+      features.add(Feature.TRANSACTIONS);
+    }
+    if (kind == Kind.RECOVERED && streams.deciding(Feature.FULL_HISTORY).nextInt(16) == 0) {
+      features.addAll(Kind.RECORDED.features());
+      features.add(Feature.TRANSACTIONS);
+    }
     for (Feature feature : Feature.values()) {
       boolean isPossible = feature.parent().map(features::contains).orElse(true);
       if (kind.features().contains(feature) || isPossible && feature.isDrawn(streams)) {
@@ -99,15 +106,8 @@ final class ScenarioGenerator {
     if (kind == Kind.SHARED) {
       features.remove(Feature.LARGE_DATA); // a copy of one large value would take a minute
     }
-    if (kind == Kind.RECORDED && streams.deciding(Feature.TRANSACTIONS).nextBoolean()) {
-      features.add(Feature.TRANSACTIONS);
-    }
     if (kind == Kind.INTERRUPTED && streams.of("late slices").nextBoolean()) {
       features.add(Feature.LATE_SLICES);
-    }
-    if (kind == Kind.RECOVERED && streams.deciding(Feature.FULL_HISTORY).nextInt(16) == 0) {
-      features.addAll(Kind.RECORDED.features());
-      features.add(Feature.TRANSACTIONS);
     }
   }
 

@@ -19,6 +19,7 @@ import dev.kvorum.kvnode.sim.clients.FillClient;
 import dev.kvorum.kvnode.sim.clients.HistoryClient;
 import dev.kvorum.kvnode.sim.clients.HistoryKeepsClient;
 import dev.kvorum.kvnode.sim.clients.IncrementClient;
+import dev.kvorum.kvnode.sim.clients.KeptTtlClient;
 import dev.kvorum.kvnode.sim.clients.KeyspaceClient;
 import dev.kvorum.kvnode.sim.clients.LeaderlessClients;
 import dev.kvorum.kvnode.sim.clients.LockClient;
@@ -254,6 +255,9 @@ public final class Simulation {
       users.ifPresent(TwoUsers::begin);
       if (has(Feature.TRANSACTIONS)) {
         TransactionClient.begin(context, nodes, random("transactions"));
+      }
+      if (has(Feature.KEPT_TTLS)) {
+        new KeptTtlClient(context, nodes, random("kept TTLs")).begin();
       }
       context.events().runUntil(context.scenario().nanos() / 20);
       nodes.forEach(node -> node.disk().faults().honesty(context.scenario().disks()));

@@ -219,7 +219,9 @@ public final class FakeStore implements KeyValueStore {
     }
     return switch (command) {
       case Command.Put put -> {
-        rows.put(put.key(), new Row(put.value(), ++version, ttl(put.ttlMillis().orElse(0))));
+        OptionalLong ttl =
+            put.keepsTtl() && row != null ? row.ttlMillis() : ttl(put.ttlMillis().orElse(0));
+        rows.put(put.key(), new Row(put.value(), ++version, ttl));
         yield row == null ? new Outcome.Created(version) : new Outcome.Replaced(version);
       }
       case Command.Delete delete ->

@@ -44,6 +44,7 @@ public final class CommandCodec {
   static final byte ADD_WITH_TTL_IF_NONE = 11;
   private static final byte TIME = 20;
   private static final byte FILL = 21;
+  static final byte PUT_KEEPING_TTL = 22;
   private static final int STAMP_AT = 1;
   private static final int OPERATION_AT = STAMP_AT + Long.BYTES;
   private static final int REQUEST_ID_AT = OPERATION_AT + 2 + Long.BYTES;
@@ -127,7 +128,7 @@ public final class CommandCodec {
   /** How many values a command stores at most. */
   static long putCount(byte[] encoded) {
     return switch (operationOf(encoded)) {
-      case PUT, PUT_WITH_TTL, ADD, ADD_WITH_TTL_IF_NONE -> 1;
+      case PUT, PUT_WITH_TTL, PUT_KEEPING_TTL, ADD, ADD_WITH_TTL_IF_NONE -> 1;
       case LOAD -> decodeLoad(encoded).rows().size();
       case FILL -> littleEndian(encoded).getInt(FIXED_BYTES);
       case TRANSACTION, GROUP -> decodeKeys(encoded).putCount();
@@ -270,6 +271,8 @@ public final class CommandCodec {
         OptionalLong ttl = OptionalLong.of(ttlMillis(in));
         yield new Command.Put(key, values.read(in, in.remaining()), ttl, condition, named);
       }
+      case PUT_KEEPING_TTL ->
+          Command.Put.keepingTtl(key, values.read(in, in.remaining()), condition, named);
       case TOUCH -> new Command.Touch(key, ttlMillis(in), condition, named);
       case ADD, ADD_WITH_TTL_IF_NONE -> TransactionCodec.add(operation, key, condition, named, in);
       case TRANSACTION, GROUP -> {
@@ -314,6 +317,7 @@ public final class CommandCodec {
 
   static byte operation(Command command) {
     return switch (command) {
+      case Command.Put put when put.keepsTtl() -> PUT_KEEPING_TTL;
       case Command.Put put -> put.ttlMillis().isPresent() ? PUT_WITH_TTL : PUT;
       case Command.Delete _ -> DELETE;
       case Command.Touch _ -> TOUCH;

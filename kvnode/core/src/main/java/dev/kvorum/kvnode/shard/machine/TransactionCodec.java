@@ -122,6 +122,8 @@ final class TransactionCodec {
     return switch (kind) {
       case CommandCodec.PUT, CommandCodec.PUT_WITH_TTL ->
           new Command.Put(key, values.read(in, in.getInt()), ttl, condition, Optional.empty());
+      case CommandCodec.PUT_KEEPING_TTL ->
+          Command.Put.keepingTtl(key, values.read(in, in.getInt()), condition, Optional.empty());
       case CommandCodec.DELETE -> new Command.Delete(key, condition, Optional.empty());
       case CommandCodec.TOUCH ->
           new Command.Touch(key, ttl.orElseThrow(), condition, Optional.empty());

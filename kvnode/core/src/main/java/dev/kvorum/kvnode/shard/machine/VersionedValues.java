@@ -90,6 +90,7 @@ final class VersionedValues {
   private boolean dependsOnStored(Command.Write write) {
     return removesRows && mayHaveRows
         || !(write instanceof Command.Put put)
+        || put.keepsTtl()
         || put.ttlMillis().orElse(defaultTtlMillis) != 0
         || !(put.condition() instanceof Condition.Always);
   }

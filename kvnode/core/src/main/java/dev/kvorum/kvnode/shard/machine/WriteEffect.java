@@ -34,6 +34,9 @@ record WriteEffect(LockedKey change, LongFunction<Outcome.OfWrite> outcome) {
       return none(key, new Outcome.PreconditionFailed(current));
     }
     return switch (write) {
+      case Command.Put put when put.keepsTtl() && live.isPresent() ->
+          new WriteEffect(
+              LockedKey.put(key, put.value(), OptionalLong.empty()), Outcome.Replaced::new);
       case Command.Put put ->
           new WriteEffect(
               LockedKey.put(

@@ -5,6 +5,7 @@ import static dev.kvorum.kvnode.shard.machine.ScriptedLog.bytes;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.delete;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.named;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.put;
+import static dev.kvorum.kvnode.shard.machine.ScriptedLog.putKeepingTtl;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.touch;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.transaction;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -119,6 +120,22 @@ class LockingTest {
     machine.reload();
     assertTrue(machine.transactions().isEmpty());
     assertEquals(0, machine.footprint().idempotencyBytes());
+  }
+
+  @Test
+  void aPreparedPutKeepsTheDeadlineAlsoIfThatPassesBeforeTheCommit() { // safety rule A33
+    log.applyAll(put("long", "old", 5_000), put("short", "old", 500));
+    Prepare prepare = prepare(1, putKeepingTtl("long", "new"), putKeepingTtl("short", "new"));
+    var prepared = (Outcome.Prepared) log.apply(prepare);
+    var decided = (Outcome.Decided) log.apply(decide(prepare, prepared, put("home", "h")));
+    machine.reload();
+
+    log.passMillis(1_000).apply(finish(prepare, decided.tickets()));
+    log.cleanUp(10);
+
+    assertEquals(FeatureLevel.KEPT_TTLS, prepare.featureLevel());
+    assertEquals("new 4 4000", text("long"));
+    assertEquals(Optional.empty(), machine.engine().get(EngineKeys.data(bytes("short"))));
   }
 
   @Test

@@ -106,6 +106,10 @@ public final class ScriptedLog {
         bytes(key), bytes(value), OptionalLong.of(ttlMillis), Condition.ALWAYS, Optional.empty());
   }
 
+  public static Command.Put putKeepingTtl(String key, String value) {
+    return Command.Put.keepingTtl(bytes(key), bytes(value), Condition.ALWAYS, Optional.empty());
+  }
+
   static Command.Touch touch(String key, long ttlMillis) {
     return new Command.Touch(bytes(key), ttlMillis, Condition.ALWAYS, Optional.empty());
   }

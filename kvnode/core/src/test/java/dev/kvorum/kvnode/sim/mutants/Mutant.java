@@ -377,6 +377,14 @@ public enum Mutant {
   /** An add gives a living key a new deadline. */
   RENEWS_THE_DEADLINE_AT_AN_ADD(COUNTED, WriterMutations.renewsTheDeadline()),
 
+  /** A put that should keep the key's TTL removes it (safety rule A33). */
+  DROPS_A_KEPT_TTL(TRANSACTED, WriterMutations.ignoresKeepsTtl("shard.machine.WriteEffect", "of")),
+
+  /** Only the replica at which the client waits looks for the deadline that a put keeps. */
+  KEEPS_A_TTL_ONLY_WHERE_IT_ASKS(
+      TRANSACTED,
+      WriterMutations.ignoresKeepsTtl("shard.machine.VersionedValues", "dependsOnStored")),
+
   /** A replica takes its view when it is first asked, not at the entry. */
   TAKES_A_LATE_VIEW(COMPARED, ComparisonMutations.lateView()),
 

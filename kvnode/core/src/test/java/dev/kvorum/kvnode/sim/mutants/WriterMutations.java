@@ -60,4 +60,9 @@ final class WriterMutations {
   static Mutation renewsTheDeadline() {
     return Mutation.returns("shard.machine.WriteEffect", "keepsDeadline", false);
   }
+
+  static Mutation ignoresKeepsTtl(String owner, String method) {
+    return Mutation.skips(
+        owner, method, "shard.machine.command.Command$Put.keepsTtl", code -> code.iconst_0());
+  }
 }

@@ -36,7 +36,7 @@ final class CrossOrigin {
       HeaderValues.createCached(
           HeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS,
           "ETag, Kvorum-Outcome, Kvorum-Staleness-Ms, Kvorum-Ttl-Ms, Retry-After, Location, Allow,"
-              + " Server-Timing, Kvorum-Deadline");
+              + " Server-Timing, Kvorum-Deadline, Kvorum-Keeps-Ttl");
 
   /** Seconds for which a browser caches a preflight; no browser caches it for longer. */
   private static final Header MAX_AGE =

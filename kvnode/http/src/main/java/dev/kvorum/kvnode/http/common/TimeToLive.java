@@ -13,6 +13,7 @@ import java.util.OptionalLong;
  *
  * <pre>{@code
  * curl -X PUT -d x 'http://127.0.0.1:8081/kv/default/session?ttl=30s'
+ * curl -X PUT -d y 'http://127.0.0.1:8081/kv/default/session?ttl=keep'
  * curl -X PATCH 'http://127.0.0.1:8081/kv/default/session?ttl=30s'
  * }</pre>
  */
@@ -27,6 +28,20 @@ public final class TimeToLive {
 
   /** The TTL that a request asks for, in milliseconds, 0 for ever; empty if it asks for none. */
   public static OptionalLong of(QueryParameters parameters) {
+    return of(parameters, TtlText.FORM);
+  }
+
+  /** Whether a put asks that its key keeps its TTL. */
+  public static boolean isKept(QueryParameters parameters) {
+    return TtlText.KEEP.equals(parameters.text(PARAMETER).orElse(null));
+  }
+
+  /** As {@link #of}, for a put whose TTL is not {@link #isKept kept}. */
+  public static OptionalLong ofPut(QueryParameters parameters) {
+    return of(parameters, TtlText.FORM_OF_PUT);
+  }
+
+  private static OptionalLong of(QueryParameters parameters, String form) {
     Optional<String> text = parameters.text(PARAMETER);
     return text.isEmpty()
         ? OptionalLong.empty()
@@ -35,8 +50,7 @@ public final class TimeToLive {
                 () ->
                     QueryParameters.bad(
                         PARAMETER,
-                        "takes %s, not '%s'."
-                            .formatted(TtlText.FORM, QueryParameters.quoted(text.get()))));
+                        "takes %s, not '%s'.".formatted(form, QueryParameters.quoted(text.get()))));
   }
 
   static Header header(long millis) {

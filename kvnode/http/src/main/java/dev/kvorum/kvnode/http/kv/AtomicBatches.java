@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
 import dev.kvorum.kvnode.http.usage.RequestUsage;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.shard.machine.command.RequestId;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
@@ -156,7 +157,7 @@ final class AtomicBatches {
   private static HttpResponse notJudged(Outcome outcome, Transaction transaction, BatchBody body) {
     if (outcome instanceof Outcome.FeatureNotEnabled
         && !transaction.isInOnePartition()
-        && transaction.operations().stream().noneMatch(Transaction.Op::checksDeadline)) {
+        && transaction.featureLevel() == FeatureLevel.CROSS_SHARD_TRANSACTIONS) {
       throw body.refusal(
           ProblemType.SEVERAL_PARTITIONS,
           transaction.firstInOtherPartition().orElseThrow(),

@@ -14,8 +14,9 @@ final class BatchGroups {
   /**
    * @param kind a group is refused as a whole, so it has one kind of write: deletions are accepted
    *     while disk space is short, and puts below the feature level of adds
+   * @param keepsTtl whether its puts keep their TTLs, which needs a higher level than other puts
    */
-  private record Target(long shard, Class<?> kind) {}
+  private record Target(long shard, Class<?> kind, boolean keepsTtl) {}
 
   private final BatchOperations operations;
   private final BatchCapacity.LineAdmission admission;
@@ -80,7 +81,7 @@ final class BatchGroups {
   /** Empty if the line has to be carried out alone. */
   private Optional<Target> target(BatchLine line) {
     if (line.isRead() && reads == BatchGroup.Kind.READS) {
-      return target(operations.readGroupOf(line.key()), BatchLine.Get.class);
+      return target(operations.readGroupOf(line.key()), line, BatchLine.Get.class);
     }
     if (!(line instanceof BatchLine.Write write)
         || write.command() instanceof Command.Touch
@@ -88,10 +89,13 @@ final class BatchGroups {
         || write.valueBytes() > BatchGroup.BYTES_MAX) {
       return Optional.empty();
     }
-    return target(operations.groupOf(write.key()), write.command().getClass());
+    return target(operations.groupOf(write.key()), line, write.command().getClass());
   }
 
-  private static Optional<Target> target(OptionalLong shard, Class<?> kind) {
-    return shard.isPresent() ? Optional.of(new Target(shard.getAsLong(), kind)) : Optional.empty();
+  private static Optional<Target> target(OptionalLong shard, BatchLine line, Class<?> kind) {
+    boolean keepsTtl = line instanceof BatchLine.Write(Command.Put put, _) && put.keepsTtl();
+    return shard.isPresent()
+        ? Optional.of(new Target(shard.getAsLong(), kind, keepsTtl))
+        : Optional.empty();
   }
 }

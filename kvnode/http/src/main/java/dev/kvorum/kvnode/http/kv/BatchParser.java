@@ -151,7 +151,10 @@ final class BatchParser {
         }
         yield new BatchLine.Write(
             new Command.Touch(
-                key, ttl(members).orElseThrow(), preconditions.shardCondition(), Optional.empty()),
+                key,
+                ttl(members, TtlText.FORM).orElseThrow(),
+                preconditions.shardCondition(),
+                Optional.empty()),
             preconditions);
       }
     };
@@ -171,8 +174,12 @@ final class BatchParser {
               + limits.valueBytesMax()
               + " are allowed.");
     }
+    boolean keepsTtl =
+        TtlText.KEEP.equals(members.get(BatchField.TTL)) && !members.containsKey(BatchField.TTL_MS);
+    OptionalLong ttl = keepsTtl ? OptionalLong.empty() : ttl(members, TtlText.FORM_OF_PUT);
     return new BatchLine.Write(
-        new Command.Put(key, value, ttl(members), preconditions.shardCondition(), Optional.empty()),
+        new Command.Put(
+            key, value, ttl, keepsTtl, preconditions.shardCondition(), Optional.empty()),
         preconditions);
   }
 
@@ -188,18 +195,19 @@ final class BatchParser {
             name -> Optional.ofNullable(members.get(BatchField.of(name))),
             (name, what) -> new BadLine(name + " " + what));
     return new BatchLine.Write(
-        increment.command(key, ttl(members), preconditions.shardCondition(), Optional.empty()),
+        increment.command(
+            key, ttl(members, TtlText.FORM), preconditions.shardCondition(), Optional.empty()),
         preconditions);
   }
 
-  private static OptionalLong ttl(Map<BatchField, String> members) throws BadLine {
+  private static OptionalLong ttl(Map<BatchField, String> members, String form) throws BadLine {
     String text = members.get(BatchField.TTL);
     String millis = members.get(BatchField.TTL_MS);
     if (text != null && millis != null) {
       throw new BadLine("ttl and ttlMs are given: give one of them.");
     }
     if (text != null) {
-      return TtlText.parse(text).orElseThrow(() -> new BadLine("ttl takes " + TtlText.FORM + "."));
+      return TtlText.parse(text).orElseThrow(() -> new BadLine("ttl takes " + form + "."));
     }
     if (millis == null) {
       return OptionalLong.empty();

@@ -1,8 +1,10 @@
 package dev.kvorum.kvnode.http.kv;
 
 import dev.kvorum.kvnode.http.common.HttpResponse;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import io.helidon.http.Header;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
@@ -16,11 +18,13 @@ import java.util.OptionalLong;
  * <pre>{@code
  * curl -i -H 'Kvorum-Want-Deadline: true' http://127.0.0.1:8081/kv/default/session
  * Kvorum-Deadline: 1798864218000
+ * Kvorum-Keeps-Ttl: true
  * }</pre>
  */
 final class KeyDeadline {
   private static final HeaderName WANTED = HeaderNames.create("Kvorum-Want-Deadline");
   private static final HeaderName HEADER = HeaderNames.create("Kvorum-Deadline");
+  private static final Header KEEPS_TTL = HeaderValues.create("Kvorum-Keeps-Ttl", "true");
   private static final String NONE = "none";
 
   private KeyDeadline() {}
@@ -29,7 +33,19 @@ final class KeyDeadline {
     return headers.contains(WANTED) && headers.get(WANTED).get().equalsIgnoreCase("true");
   }
 
-  static HttpResponse.Whole addTo(HttpResponse.Whole response, Outcome.Found found) {
+  /**
+   * A client that gets these headers relies on all nodes to take {@code ifDeadline} and {@code
+   * ttl=keep}, so each header waits for its feature level.
+   */
+  static HttpResponse.Whole addTo(HttpResponse.Whole response, Outcome.Found found, int level) {
+    if (level < FeatureLevel.DEADLINE_CHECKS) {
+      return response;
+    }
+    return withDeadline(
+        level < FeatureLevel.KEPT_TTLS ? response : response.with(KEEPS_TTL), found);
+  }
+
+  private static HttpResponse.Whole withDeadline(HttpResponse.Whole response, Outcome.Found found) {
     if (found.ttlMillis().isEmpty()) {
       return response.with(HeaderValues.create(HEADER, NONE));
     }

@@ -170,8 +170,9 @@ public final class KvService implements Gate.Guarded {
       Optional<ValueType> type,
       ServerRequest request) {
     HttpResponse.Whole response = OutcomeResponses.ofRead(outcome, preconditions);
-    if (outcome instanceof Outcome.Found found && tellsDeadline(request)) {
-      response = KeyDeadline.addTo(response, found);
+    if (outcome instanceof Outcome.Found found && KeyDeadline.isWanted(request.headers())) {
+      int level = cluster.get().map(ClusterState::level).orElse(FeatureLevel.FIRST);
+      response = KeyDeadline.addTo(response, found, level);
     }
     if (type.isPresent() && response.status() == Status.OK_200) {
       response = type.get().applyTo(response);
@@ -179,17 +180,12 @@ public final class KvService implements Gate.Guarded {
     return TrackedConnection.current().answerMemory().keepOrRefuse(response);
   }
 
-  /** A client that gets a deadline relies on all nodes to take {@code ifDeadline}. */
-  private boolean tellsDeadline(ServerRequest request) {
-    return KeyDeadline.isWanted(request.headers())
-        && cluster.get().filter(state -> state.level() >= FeatureLevel.DEADLINE_CHECKS).isPresent();
-  }
-
   private HttpResponse put(String keyspace, byte[] pathKey, ServerRequest request, Caller caller) {
     QueryParameters queryParameters = query(request, PUT_PARAMETERS);
     byte[] key = key(pathKey, queryParameters);
     caller.require(Right.WRITE, keyspace, key);
-    OptionalLong ttl = TimeToLive.of(queryParameters);
+    boolean keepsTtl = TimeToLive.isKept(queryParameters);
+    OptionalLong ttl = keepsTtl ? OptionalLong.empty() : TimeToLive.ofPut(queryParameters);
     WriteParameters options = WriteParameters.of(queryParameters, request.headers(), limits);
     ConditionalWrites writes = writesFor(keyspace, queryParameters);
     // The body is read after all other checks: a client that waits for "100 Continue" then sends
@@ -200,7 +196,9 @@ public final class KvService implements Gate.Guarded {
             limits.valueBytesMax(),
             bodies,
             System.nanoTime() + WaitBudget.restNanos(options.timeout()))) {
-      var put = new Command.Put(key, body.value(), ttl, options.condition(), options.requestId());
+      var put =
+          new Command.Put(
+              key, body.value(), ttl, keepsTtl, options.condition(), options.requestId());
       return write(request, writes, keyspace, put, options);
     }
   }

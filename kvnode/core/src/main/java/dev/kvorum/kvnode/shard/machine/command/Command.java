@@ -34,6 +34,7 @@ public sealed interface Command extends Proposal permits Command.Write, Transact
   default int featureLevel() {
     int level =
         switch (this) {
+          case Put put when put.keepsTtl() -> FeatureLevel.KEPT_TTLS;
           case Put put -> put.ttlMillis().isEmpty() ? FeatureLevel.FIRST : FeatureLevel.TTL;
           case Delete _ -> FeatureLevel.FIRST;
           case Touch _ -> FeatureLevel.TTL;
@@ -60,6 +61,9 @@ public sealed interface Command extends Proposal permits Command.Write, Transact
   }
 
   private static int featureLevelOf(Transaction.Op operation) {
+    if (operation instanceof Put put && put.keepsTtl()) {
+      return FeatureLevel.KEPT_TTLS;
+    }
     if (operation.checksDeadline()) {
       return FeatureLevel.DEADLINE_CHECKS;
     }
@@ -104,8 +108,7 @@ public sealed interface Command extends Proposal permits Command.Write, Transact
     /** The same write with another request id. */
     default Write with(Optional<RequestId> id) {
       return switch (this) {
-        case Put(byte[] key, byte[] value, OptionalLong ttl, Condition condition, _) ->
-            new Put(key, value, ttl, condition, id);
+        case Put put -> put.with(put.condition(), id);
         case Add add -> add.with(add.condition(), id);
         case Touch(byte[] key, long ttl, Condition condition, _) ->
             new Touch(key, ttl, condition, id);
@@ -116,23 +119,52 @@ public sealed interface Command extends Proposal permits Command.Write, Transact
 
   /**
    * @param ttlMillis how long the key lives, 0 for ever; empty: as its keyspace says
+   * @param keepsTtl whether a living key keeps its deadline, or stays without one. Such a put has
+   *     no TTL of its own, so a key that it makes lives as long as its keyspace says.
    */
   record Put(
       byte[] key,
       byte[] value,
       OptionalLong ttlMillis,
+      boolean keepsTtl,
       Condition condition,
       Optional<RequestId> requestId)
       implements Write {
+
+    public Put {
+      if (keepsTtl && ttlMillis.isPresent()) {
+        throw new IllegalArgumentException("a put that both keeps and sets a TTL");
+      }
+    }
+
+    /** A put that replaces the key's deadline. */
+    public Put(
+        byte[] key,
+        byte[] value,
+        OptionalLong ttlMillis,
+        Condition condition,
+        Optional<RequestId> requestId) {
+      this(key, value, ttlMillis, false, condition, requestId);
+    }
 
     /** Of a key that lives as long as its keyspace says. */
     public Put(byte[] key, byte[] value, Condition condition, Optional<RequestId> requestId) {
       this(key, value, OptionalLong.empty(), condition, requestId);
     }
 
+    /** A put that changes only the value of a living key. */
+    public static Put keepingTtl(
+        byte[] key, byte[] value, Condition condition, Optional<RequestId> requestId) {
+      return new Put(key, value, OptionalLong.empty(), true, condition, requestId);
+    }
+
     @Override
     public Write on(Condition other) {
-      return new Put(key, value, ttlMillis, other, requestId);
+      return with(other, requestId);
+    }
+
+    private Put with(Condition other, Optional<RequestId> id) {
+      return new Put(key, value, ttlMillis, keepsTtl, other, id);
     }
   }
 

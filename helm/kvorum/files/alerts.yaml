@@ -144,6 +144,34 @@ groups:
       description: The disk of {{ or $labels.pod $labels.instance }} of {{ $labels.job }} has {{ humanize1024 $value }}B left.
       runbook: docs/reference/alerts.md
 
+  - alert: KvorumKeyspaceFull
+    # Only the leader of shard 0 has these metrics, so the last samples bridge an election.
+    expr: |
+      max by (cluster, namespace, job, keyspace) (
+        last_over_time(kvorum_keyspace_used_bytes[2m]) / last_over_time(kvorum_keyspace_quota_bytes[2m])
+      ) > 1
+    for: 1m
+    labels:
+      severity: critical
+    annotations:
+      summary: Keyspace {{ $labels.keyspace }} of {{ $labels.job }} is full
+      description: Keyspace {{ $labels.keyspace }} of {{ $labels.job }} uses {{ humanizePercentage $value }} of its quota, and refuses puts.
+      runbook: docs/reference/alerts.md
+
+  - alert: KvorumKeyspaceNearlyFull
+    # The size of a shard is missing while it elects a leader, so the largest recent sample counts.
+    expr: |
+      max by (cluster, namespace, job, keyspace) (
+        max_over_time(kvorum_keyspace_used_bytes[2m]) / last_over_time(kvorum_keyspace_quota_bytes[2m])
+      ) > 0.8
+    for: 5m
+    labels:
+      severity: warning
+    annotations:
+      summary: Keyspace {{ $labels.keyspace }} of {{ $labels.job }} is nearly full
+      description: Keyspace {{ $labels.keyspace }} of {{ $labels.job }} uses {{ humanizePercentage $value }} of its quota. Above the quota it refuses puts.
+      runbook: docs/reference/alerts.md
+
   - alert: KvorumHeapShareNearlyFull
     # The other shares hold work in flight, and empty by themselves.
     expr: |

@@ -50,6 +50,50 @@ tests:
   - alertname: KvorumShardLost
     eval_time: 8m
 
+- name: a keyspace nears its quota while leaders change, passes it, and has room after deletions; another has no quota
+  interval: 1m
+  input_series:
+  - series: kvorum_keyspace_used_bytes{job="orders", instance="10.0.0.1:9080", keyspace="carts"}
+    values: 50 90 90 90 stale
+  - series: kvorum_keyspace_quota_bytes{job="orders", instance="10.0.0.1:9080", keyspace="carts"}
+    values: 100 100 100 100 stale
+  - series: kvorum_keyspace_used_bytes{job="orders", instance="10.0.0.2:9080", keyspace="carts"}
+    values: _ _ _ _ 90 45 90 90 110 110 110 10 10 10 10
+  - series: kvorum_keyspace_quota_bytes{job="orders", instance="10.0.0.2:9080", keyspace="carts"}
+    values: _ _ _ _ 100x10
+  - series: kvorum_keyspace_used_bytes{job="orders", instance="10.0.0.2:9080", keyspace="default"}
+    values: _ _ _ _ 5000x10
+  alert_rule_test:
+  - alertname: KvorumKeyspaceNearlyFull
+    eval_time: 5m
+  - alertname: KvorumKeyspaceNearlyFull
+    eval_time: 7m
+    exp_alerts:
+    - exp_labels:
+        job: orders
+        keyspace: carts
+        severity: warning
+      exp_annotations:
+        summary: Keyspace carts of orders is nearly full
+        description: Keyspace carts of orders uses 90% of its quota. Above the quota it refuses puts.
+        runbook: docs/reference/alerts.md
+  - alertname: KvorumKeyspaceFull
+    eval_time: 8m
+  - alertname: KvorumKeyspaceFull
+    eval_time: 10m
+    exp_alerts:
+    - exp_labels:
+        job: orders
+        keyspace: carts
+        severity: critical
+      exp_annotations:
+        summary: Keyspace carts of orders is full
+        description: Keyspace carts of orders uses 110% of its quota, and refuses puts.
+        runbook: docs/reference/alerts.md
+  promql_expr_test:
+  - expr: ALERTS
+    eval_time: 14m
+
 - name: the only upgraded node has no replica of a shard that a node of 0.1.0 leads, until that one steps down
   interval: 1m
   input_series:

@@ -40,6 +40,8 @@ record WarningRule(Effect effect, Duration delay) {
           rule("KvorumLinkBroken", Effect.DEGRADED, 2),
           rule("KvorumNodeCloned", Effect.WARNING, 0),
           rule("KvorumLockStays", Effect.WARNING, 1),
+          rule("KvorumKeyspaceFull", Effect.WARNING, 1),
+          rule("KvorumKeyspaceNearlyFull", Effect.WARNING, 5),
           rule("KvorumDiskNearlyFull", Effect.WARNING, 5),
           rule("KvorumHeapShareNearlyFull", Effect.WARNING, 5),
           rule("KvorumNodeStarved", Effect.WARNING, 5),

@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param quotaBytes 0 for none
  * @param deletedInHours of a dropped keyspace
  * @param replicationPending its shards that have more or fewer replicas than the factor
- * @param bytes of all replicas; empty if the node can't reach the coordinator
+ * @param bytes of all replicas, as a quota counts them; empty if the node can't reach the
+ *     coordinator
  */
 public record KeyspaceInfo(
     String name,

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.OmittedIfDefault;
 import dev.kvorum.kvnode.meta.OperationImpact;
@@ -15,6 +16,7 @@ import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.OwnReport;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ReplicaSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
+import dev.kvorum.kvnode.meta.balance.KeyspaceSize;
 import dev.kvorum.kvnode.meta.balance.LeaderEligibility;
 import java.util.List;
 import java.util.Map;
@@ -83,12 +85,29 @@ public record ObservedCluster(
   /** Whether a replica could take the place of another one in a majority now. */
   public boolean isCaughtUp(ShardDescriptor shard, Placement place) {
     return !behind.contains(place.replica())
-        && Optional.ofNullable(shards.get(shard.id()))
-            .map(seen -> seen.replicas().get(place.replica()))
+        && replica(shard, place)
             .filter(
                 replica ->
                     replica.heard() && replica.lag() <= BalancerLimits.DEFAULT.caughtUpEntries())
             .isPresent();
+  }
+
+  /** The size that counts towards the keyspace's quota. */
+  public long bytesOf(Keyspace keyspace, ClusterState state) {
+    return KeyspaceSize.of(
+            state,
+            keyspace,
+            (shard, place) ->
+                replica(shard, place)
+                    .filter(replica -> replica.heard() || replica.bytes() > 0)
+                    .map(replica -> new KeyspaceSize.Report(replica.bytes(), replica.adopting())))
+        .bytes();
+  }
+
+  /** Empty while its shard has no leader. */
+  public Optional<ReplicaSummary> replica(ShardDescriptor shard, Placement place) {
+    return Optional.ofNullable(shards.get(shard.id()))
+        .map(seen -> seen.replicas().get(place.replica()));
   }
 
   public ShardLoss.Evidence evidenceOfLoss(ClusterState state, LongFunction<NodeHealth> health) {

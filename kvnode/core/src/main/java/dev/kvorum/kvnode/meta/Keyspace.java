@@ -115,6 +115,11 @@ public record Keyspace(
     return changed(name, shardsWanted, other, quotaBytes, full, hoursLeft);
   }
 
+  /** A dropped keyspace keeps its quota for an undrop, but takes no puts anyway. */
+  public boolean hasQuotaInEffect() {
+    return quotaBytes > 0 && !isDropped();
+  }
+
   Keyspace withQuota(long bytes, boolean reached) {
     return changed(name, shardsWanted, settings, bytes, reached, hoursLeft);
   }

@@ -56,6 +56,14 @@ public final class FakeCluster {
   public final FakeOverviewSource overview = new FakeOverviewSource();
   final FakeBackups backups = new FakeBackups();
   public final ClusterMap map = new ClusterMap();
+  public final NodeReporter reporter =
+      new NodeReporter(
+          new LocalShards(Clock.SYSTEM, () -> true),
+          Set::of,
+          () -> false,
+          () -> false,
+          () -> 0,
+          _ -> new Traffic(1000, 12, 3, 40, 4096));
   volatile Optional<ObservedCluster> observed = Optional.empty();
   volatile Supplier<Optional<ObservedCluster>> clusterView = () -> observed;
   volatile SafeToStop judged = new SafeToStop(true, List.of());
@@ -110,13 +118,7 @@ public final class FakeCluster {
                   Clock.SYSTEM,
                   Runnable::run),
               overview),
-          new NodeReporter(
-              new LocalShards(Clock.SYSTEM, () -> true),
-              Set::of,
-              () -> false,
-              () -> false,
-              () -> 0,
-              _ -> new Traffic(1000, 12, 3, 40, 4096)),
+          reporter,
           new Clock() {
             @Override
             public long nanos() {

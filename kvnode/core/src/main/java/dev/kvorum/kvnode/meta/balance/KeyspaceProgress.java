@@ -152,7 +152,7 @@ final class KeyspaceProgress {
   /** A full keyspace stays so while the size of a shard is unknown, as during an election. */
   private static Optional<BalancerStep> checkQuota(
       BalancerContext balancerContext, Keyspace keyspace) {
-    if (keyspace.quotaBytes() == 0 || keyspace.isDropped()) {
+    if (!keyspace.hasQuotaInEffect()) {
       return Optional.empty();
     }
     KeyspaceSize size =

@@ -25,7 +25,7 @@ final class KeyspaceJson {
 
   static KeyspaceInfo withSize(
       Keyspace keyspace, ClusterState state, Optional<ObservedCluster> observed) {
-    return of(keyspace, state, observed.map(seen -> bytes(keyspace, state, seen)));
+    return of(keyspace, state, observed.map(seen -> seen.bytesOf(keyspace, state)));
   }
 
   static KeyspaceInfo of(Keyspace keyspace, ClusterState state, Optional<Long> bytes) {
@@ -66,15 +66,5 @@ final class KeyspaceJson {
       return "restoring";
     }
     return KeyspaceStep.Configure.isDoneIn(state, keyspace) ? "active" : "changing";
-  }
-
-  /** The size of all replicas. */
-  private static long bytes(Keyspace keyspace, ClusterState state, ObservedCluster observed) {
-    return state
-        .allShardsOf(keyspace.name())
-        .flatMap(shard -> Optional.ofNullable(observed.shards().get(shard.id())).stream())
-        .flatMap(shard -> shard.replicas().values().stream())
-        .mapToLong(ObservedCluster.ReplicaSummary::bytes)
-        .sum();
   }
 }

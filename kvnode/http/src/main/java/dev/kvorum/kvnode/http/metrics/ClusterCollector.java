@@ -35,6 +35,8 @@ final class ClusterCollector extends Collector {
         operations(),
         waiting(),
         lostShards(),
+        usedBytes(),
+        quotas(),
         level(),
         roundTrips(),
         new CounterMetricFamily(
@@ -62,6 +64,37 @@ final class ClusterCollector extends Collector {
             "Operations that change the cluster's shape.",
             List.of("kind"));
     KINDS.forEach(kind -> family.addMetric(List.of(kind), running.getOrDefault(kind, 0L)));
+    return family;
+  }
+
+  /** Only the node that coordinates operations knows the sizes of all replicas. */
+  private MetricFamilySamples usedBytes() {
+    var family =
+        new GaugeMetricFamily(
+            "kvorum_keyspace_used_bytes",
+            "Size of a keyspace on all nodes, as it counts towards its quota.",
+            List.of("keyspace"));
+    Optional<ObservedCluster> view = cluster.localClusterView();
+    Optional<ClusterState> state = cluster.state();
+    if (view.isPresent() && state.isPresent()) {
+      for (Keyspace keyspace : state.get().keyspaces()) {
+        family.addMetric(List.of(keyspace.name()), view.get().bytesOf(keyspace, state.get()));
+      }
+    }
+    return family;
+  }
+
+  /** Only beside the sizes, because a node that is cut off may know an old quota. */
+  private MetricFamilySamples quotas() {
+    var family =
+        new GaugeMetricFamily(
+            "kvorum_keyspace_quota_bytes",
+            "Size above which a keyspace refuses puts.",
+            List.of("keyspace"));
+    cluster.localClusterView().flatMap(_ -> cluster.state()).stream()
+        .flatMap(state -> state.keyspaces().stream())
+        .filter(Keyspace::hasQuotaInEffect)
+        .forEach(keyspace -> family.addMetric(List.of(keyspace.name()), keyspace.quotaBytes()));
     return family;
   }
 

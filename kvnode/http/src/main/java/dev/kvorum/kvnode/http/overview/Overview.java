@@ -3,8 +3,11 @@ package dev.kvorum.kvnode.http.overview;
 import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.NodeHealth;
+import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardLoss;
+import dev.kvorum.kvnode.meta.balance.KeyspaceSize;
 import dev.kvorum.kvnode.peer.RefusedCopy;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -69,9 +72,21 @@ record Overview(
         && nodes.stream()
             .noneMatch(
                 other ->
-                    other.healthOrSound().cutOffFrom().contains(node.id())
+                    isLinkBroken(other, node)
                         || !other.isSilent()
                             && other.info().address().equals(node.info().address()));
+  }
+
+  /**
+   * Whether a node can't reach another one that runs. A node's own verdict is not enough. It stays
+   * for some seconds after the link works again or the other node has died, so that leaders don't
+   * move to and fro. It may also rest on the last report of a third node that has died since.
+   */
+  boolean isLinkBroken(OverviewNode from, OverviewNode to) {
+    NodeHealth health = from.healthOrSound();
+    return health.cutOffFrom().contains(to.id())
+        && !health.reached().contains(to.id())
+        && (!to.isSilent() || nodes.stream().anyMatch(witness -> witness.hears(to.id())));
   }
 
   /** The copy of a node's disk that another node has refused, with its original if one has run. */
@@ -88,15 +103,36 @@ record Overview(
     return shards.stream().filter(shard -> shard.descriptor().phase().owns()).toList();
   }
 
-  /** The size of all replicas that answer, by the keyspace's name. */
+  /**
+   * The sizes that count towards quotas, by the keyspace's name. They come from the nodes' own
+   * answers, so they are known without a coordinator too.
+   */
   Map<String, Long> bytesByKeyspace() {
+    Map<Long, OverviewShard> byId =
+        shards.stream().collect(Collectors.toMap(OverviewShard::id, shard -> shard));
     Map<String, Long> sizes = new HashMap<>();
-    for (OverviewShard shard : shards) {
-      shard.replicas().stream()
-          .flatMap(replica -> replica.bytes().stream())
-          .forEach(bytes -> sizes.merge(shard.descriptor().keyspace(), bytes, Long::sum));
+    for (Keyspace keyspace : state.keyspaces()) {
+      KeyspaceSize size =
+          KeyspaceSize.of(
+              state,
+              keyspace,
+              (shard, place) -> sizeOf(Objects.requireNonNull(byId.get(shard.id())), place));
+      sizes.put(keyspace.name(), size.bytes());
     }
     return sizes;
+  }
+
+  private Optional<KeyspaceSize.Report> sizeOf(OverviewShard shard, Placement place) {
+    boolean isAdopting =
+        observed
+            .flatMap(seen -> seen.replica(shard.descriptor(), place))
+            .filter(ObservedCluster.ReplicaSummary::adopting)
+            .isPresent();
+    return shard.replicas().stream()
+        .filter(replica -> replica.node() == place.node())
+        .flatMap(replica -> replica.bytes().stream())
+        .findFirst()
+        .map(bytes -> new KeyspaceSize.Report(bytes, isAdopting));
   }
 
   /** The shards whose replica on a node matches. */

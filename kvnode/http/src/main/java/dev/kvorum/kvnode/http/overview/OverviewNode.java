@@ -61,6 +61,11 @@ record OverviewNode(
     return status.flatMap(told -> told.time().stream().findFirst());
   }
 
+  /** Whether this node has answered, and doesn't report the other one as silent. */
+  boolean hears(long other) {
+    return status.filter(told -> !told.silentMillis().containsKey(other)).isPresent();
+  }
+
   NodeHealth healthOrSound() {
     return health.orElse(NodeHealth.SOUND);
   }

@@ -53,7 +53,7 @@ public final class OverviewRounds {
   public interface Members {
 
     /**
-     * @param bytesByKeyspace of all replicas that answer, by name
+     * @param bytesByKeyspace the sizes that count towards quotas, by name
      */
     void addTo(
         ObjectNode json,

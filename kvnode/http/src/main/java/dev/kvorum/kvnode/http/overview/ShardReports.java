@@ -138,7 +138,7 @@ record ShardReports(
   }
 
   private boolean hears(long node, long other) {
-    return status(node).filter(told -> !told.silentMillis().containsKey(other)).isPresent();
+    return node(node).filter(found -> found.hears(other)).isPresent();
   }
 
   private boolean isOld(long node) {

@@ -23,7 +23,7 @@ record SicknessWarnings(Overview overview, Runbook runbook) {
             damagedLog(node, health).stream(),
             damagedReplicas(node, health).stream(),
             hungDisk(node, health).stream(),
-            brokenLinks(node, health),
+            brokenLinks(node),
             starved(node, health).stream())
         .flatMap(some -> some);
   }
@@ -149,11 +149,9 @@ record SicknessWarnings(Overview overview, Runbook runbook) {
                 "Check its volume, and the kernel's log on its machine. Restart no other node meanwhile.")));
   }
 
-  private Stream<Warning> brokenLinks(OverviewNode node, NodeHealth health) {
+  private Stream<Warning> brokenLinks(OverviewNode node) {
     return overview.nodes().stream()
-        .filter(other -> health.cutOffFrom().contains(other.id()))
-        // It counts as cut off for some seconds more, so that leaders don't move to and fro.
-        .filter(other -> !health.reached().contains(other.id()))
+        .filter(other -> overview.isLinkBroken(node, other))
         .map(
             other ->
                 new Warning(

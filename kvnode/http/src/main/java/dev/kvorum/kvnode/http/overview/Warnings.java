@@ -29,6 +29,7 @@ record Warnings(Overview overview, Runbook runbook, ComparisonSummary comparison
             new ShardWarnings(overview, runbook).all(),
             new NodeWarnings(overview, runbook).all(),
             new TimeWarnings(overview, runbook).all(),
+            new QuotaWarnings(overview, runbook).all(),
             new SizeWarnings(overview, runbook).all(),
             awaitedRestore().stream(),
             failedRequests().stream(),

@@ -3,8 +3,19 @@ package dev.kvorum.kvnode.http.metrics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.control.ControlTestAccess;
+import dev.kvorum.kvnode.control.ObservedCluster;
+import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
+import dev.kvorum.kvnode.control.ObservedCluster.ShardSummary;
+import dev.kvorum.kvnode.http.FakeCluster;
 import dev.kvorum.kvnode.http.RawConnection;
 import dev.kvorum.kvnode.http.TestServers;
+import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.KeyspaceCommand;
+import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.Placement;
+import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.shard.route.TransactionStats;
 import dev.kvorum.kvnode.shard.route.TransactionStats.OldestLock;
 import java.io.IOException;
@@ -115,6 +126,38 @@ class MetricsOverHttpTest {
   void theSizeOfAKeyspaceCountsShardsWithoutSamplesOfTheirOwn() throws IOException {
     servers.node.shards = NodeCollector.SHARDS_MAX + 45; // one of them is meta
     assertSample("kvorum_keyspace_bytes{keyspace=\"default\",} " + 300 * 4_194_304.0);
+  }
+
+  @Test
+  void theCoordinatorHasTheUseAndTheQuotaOfAKeyspace() throws IOException {
+    FakeCluster cluster = servers.cluster;
+    List<Long> nodes = cluster.state().nodes().stream().map(NodeInfo::id).toList();
+    cluster.change(new RaiseLevel(FeatureLevel.NEWEST, nodes));
+    cluster.change(new KeyspaceCommand.SetQuota(Keyspace.FIRST, 5_000));
+    assertEquals(List.of(), quotaSamples());
+
+    List<Placement> voters = cluster.state().shard(1).orElseThrow().voters();
+    var shard =
+        new ShardSummary(
+            voters.getFirst().node(),
+            Map.of(
+                voters.get(0).replica(), new ReplicaSummary(true, 0, false, 1_000),
+                voters.get(1).replica(), new ReplicaSummary(true, 0, false, 1_000),
+                voters.get(2).replica(), new ReplicaSummary(false, 0, false, 0)));
+    ControlTestAccess.coordinate(
+        cluster.reporter,
+        new ObservedCluster(
+            List.of(), Map.of(), Map.of(1L, shard), Map.of(), List.of(), List.of(), List.of()));
+    String used = "kvorum_keyspace_used_bytes{keyspace=\"default\",} 3000.0";
+    assertEquals(
+        List.of(used, "kvorum_keyspace_quota_bytes{keyspace=\"default\",} 5000.0"), quotaSamples());
+
+    cluster.change(new KeyspaceCommand.SetQuota(Keyspace.FIRST, 0));
+    assertEquals(List.of(used), quotaSamples());
+  }
+
+  private List<String> quotaSamples() throws IOException {
+    return scrape().lines().filter(line -> line.matches("kvorum_keyspace_(used|quota).*")).toList();
   }
 
   @Test

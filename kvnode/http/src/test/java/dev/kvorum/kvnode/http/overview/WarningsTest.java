@@ -15,6 +15,9 @@ import dev.kvorum.kvnode.http.metrics.LoadSample;
 import dev.kvorum.kvnode.http.overview.OverviewNode.State;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ComparisonCommand;
+import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.KeyspaceCommand;
+import dev.kvorum.kvnode.meta.KeyspaceStep;
 import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.RaiseLevel;
@@ -297,6 +300,33 @@ class WarningsTest {
   }
 
   @Test
+  void twoNodesThatDieOneAfterTheOtherAreDownAndNoLinkIsBroken() {
+    cluster.node(1).state = State.SILENT;
+    cluster.node(3).state = State.SILENT;
+    cluster.node(2).silentMillis = Map.of(1L, 7_000L, 3L, 4_000L);
+    // The last report of node 3 said that it reached node 1.
+    cluster.node(2).health =
+        new NodeHealth(
+            1,
+            NodeHealth.Disk.OK,
+            0,
+            0,
+            List.of(),
+            List.of(1L),
+            List.of(),
+            "",
+            List.of(),
+            List.of());
+
+    assertEquals(
+        List.of("KvorumNodeDown [1]", "KvorumNodeDown [3]"),
+        warnings().all().stream()
+            .filter(each -> each.name().matches("KvorumNodeDown|KvorumLinkBroken"))
+            .map(each -> each.name() + " " + each.nodes())
+            .toList());
+  }
+
+  @Test
   void aLinkThatWorksAgainIsNotBroken() {
     cluster.node(2).health =
         new NodeHealth(
@@ -394,6 +424,33 @@ class WarningsTest {
             new ObservedCluster(
                 blocked, Map.of(), Map.of(1L, copying), Map.of(), List.of(), List.of(), List.of()));
     assertEquals(Warning.Severity.INFO, warnings().all().getFirst().severity());
+  }
+
+  @Test
+  void aKeyspaceIsNamedBeforeItIsFullAndThen() throws IOException {
+    deployment = new Deployment.Servers(ReportedCluster.ADMIN);
+    cluster.state = new KeyspaceCommand.SetQuota(Keyspace.FIRST, 3L << 30).next(cluster.state);
+    grow(800L << 20);
+    assertEquals(List.of(), lines());
+
+    grow(900L << 20);
+    assertEquals(
+        List.of(
+            "WARNING KvorumKeyspaceNearlyFull [] [] Keyspace default is nearly full: it uses 2.6 GiB, and its quota is 3.0 GiB."),
+        lines());
+    assertEquals("kv keyspaces set default --quota 8Gi --admin http://10.0.0.2:9081", command());
+    assertAllAreAlerts();
+
+    grow(5L << 30);
+    cluster.state = new KeyspaceStep.MarkFull(Keyspace.FIRST, true).next(cluster.state);
+    String full =
+        "CRITICAL KvorumKeyspaceFull [] [] Keyspace default is full and refuses puts: it uses 15.0 GiB, and its quota is 3.0 GiB.";
+    assertEquals(List.of(full), lines());
+    assertEquals("kv keyspaces set default --quota 32Gi --admin http://10.0.0.2:9081", command());
+    assertAllAreAlerts();
+
+    cluster.node(3).state = State.SILENT;
+    assertEquals(full, lines().getFirst());
   }
 
   @Test

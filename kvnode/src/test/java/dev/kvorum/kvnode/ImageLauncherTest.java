@@ -192,6 +192,13 @@ class ImageLauncherTest {
     assertTrue(result.text().contains("kvnode.jar get a key"), result.text());
   }
 
+  @Test
+  void theVerbIsFoundBehindOptionsForTheConnection() throws Exception {
+    Result result = run(Map.of(), "--keyspace", "get", "--timeout=5s", "import", "-");
+    assertEquals(256, result.number("-Xmx(\\d+)m"));
+    assertTrue(result.text().contains("jar --keyspace get --timeout=5s import -"), result.text());
+  }
+
   private record Result(int code, String text) {
     int number(String pattern) {
       var found = Pattern.compile(pattern).matcher(text);

@@ -36,6 +36,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -70,6 +71,8 @@ import picocli.CommandLine.Spec;
       "  kv shards set 16             change the number of shards",
       "  kv VERB --help               more on a verb",
       "",
+      "--endpoints, --admin, --keyspace and --timeout may stand before or after a verb that has them.",
+      "",
       "For a closed cluster: https:// in KVORUM_ENDPOINTS and KVORUM_ADMIN, the CA's file in",
       "KVORUM_CA, and a token's file in KVORUM_TOKEN_FILE or the nodes' own certificate in",
       "KVORUM_CERT and KVORUM_KEY. KVORUM_TLS_NAME is checked in place of the URL's host.",
@@ -100,12 +103,14 @@ public final class Kv implements Runnable {
    */
   public static int run(String[] args, CommandEnvironment commandEnvironment, NodeProgram node) {
     Map<String, Supplier<Object>> verbs = verbs(commandEnvironment, node);
-    if (args.length > 0 && verbs.containsKey(args[0])) {
-      verbs.keySet().retainAll(Set.of(args[0])); // the others would only cost time
-    }
+    List<String> words = List.of(args);
+    // The other verbs would only cost time, unless their completions are asked for.
+    ConnectionOptions.verbOf(words)
+        .filter(verb -> verbs.containsKey(verb) && !verb.equals(Completion.VERB))
+        .ifPresent(verb -> verbs.keySet().retainAll(Set.of(verb)));
     CommandLine kv = commandLine(commandEnvironment, verbs.values());
     kv.getCommandSpec().version("kv " + node.version());
-    int code = kv.execute(args);
+    int code = kv.execute(ConnectionOptions.movedBehindVerbs(words, kv).toArray(String[]::new));
     commandEnvironment.out().flush();
     return commandEnvironment
         .outFailure()
@@ -148,12 +153,14 @@ public final class Kv implements Runnable {
     verbs.put("bench", () -> new Bench(commandEnvironment));
     verbs.put("local", () -> Local.commandLine(commandEnvironment, node));
     verbs.put("serve", () -> new Serve(node.runner()));
+    verbs.put(Completion.VERB, () -> new Completion(commandEnvironment));
     return verbs;
   }
 
   private static CommandLine commandLine(
       CommandEnvironment commandEnvironment, Collection<Supplier<Object>> verbs) {
     CommandLine kv = new CommandLine(new Kv());
+    ConnectionOptions.declareIn(kv);
     verbs.forEach(verb -> kv.addSubcommand(verb.get()));
     ErrorPrinter errorPrinter = new ErrorPrinter(commandEnvironment);
     kv.setExpandAtFiles(false); // "@file" is a value's file here, never a file of arguments

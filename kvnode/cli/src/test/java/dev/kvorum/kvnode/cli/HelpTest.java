@@ -68,6 +68,7 @@ class HelpTest {
         "upgrade finish",
         "bench",
         "serve",
+        "completion",
         "local",
         "local status",
         "local stop",

@@ -53,7 +53,8 @@ class ScanTest {
       assertEquals("There is more: --cursor AQ\n", text.err());
       Typed json = at(server);
       assertEquals(0, json.run("scan", "--limit=1", "--json"));
-      assertEquals(ROW + "\n{\"cursor\":\"AQ\"}\n", json.out());
+      assertEquals(ROW + "\n", json.out());
+      assertEquals(text.err(), json.err());
     }
   }
 

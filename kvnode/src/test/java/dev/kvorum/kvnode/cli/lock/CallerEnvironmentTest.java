@@ -84,7 +84,8 @@ class CallerEnvironmentTest {
   private Set<String> changedVariables(String shell, Path kv) throws Exception {
     try (var store = new FakeKvServer()) {
       Set<String> plain = environment(store);
-      Set<String> locked = environment(store, shell, kv.toString(), "lock", "job", "--");
+      Set<String> locked =
+          environment(store, shell, kv.toString(), "--timeout", "30s", "lock", "job", "--");
       return Stream.concat(plain.stream(), locked.stream())
           .filter(entry -> plain.contains(entry) != locked.contains(entry))
           .map(entry -> entry.split("=")[0])

@@ -44,6 +44,7 @@ import picocli.CommandLine.Option;
       "  kv scan --prefix accounts/ --snapshot       as they are at one moment",
       "",
       "Text is one row a line: key, tab, value; unprintable bytes are written \\t, \\n or \\xNN.",
+      "If --limit leaves rows out, standard error has the --cursor with which to go on.",
       "Each page is read as --consistency says; all pages together are no snapshot. With --snapshot",
       "the range has up to 10,000 rows or 32 MiB; 'kv export --snapshot' has no such limit."
     })
@@ -136,12 +137,9 @@ public final class Scan implements Callable<Integer> {
     commandEnvironment.out().println(line);
   }
 
+  /** Standard output has only rows, so that a program which reads it needs no filter. */
   private void printCursor(String more) {
-    if (output.isJson()) {
-      commandEnvironment.out().println("{\"cursor\":\"" + more + "\"}");
-    } else {
-      commandEnvironment.out().flush();
-      commandEnvironment.err().println("There is more: --cursor " + more);
-    }
+    commandEnvironment.out().flush();
+    commandEnvironment.err().println("There is more: --cursor " + more);
   }
 }

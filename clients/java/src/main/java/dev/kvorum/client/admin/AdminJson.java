@@ -44,6 +44,7 @@ public final class AdminJson {
           Map.entry(PreferredZones.class, PreferredZones::new),
           Map.entry(RemovedNode.class, RemovedNode::new),
           Map.entry(RemovedUser.class, RemovedUser::new),
+          Map.entry(ReshardPlan.class, ReshardPlan::new),
           Map.entry(ResourceId.class, ResourceId::new),
           Map.entry(RestoreInfo.class, RestoreInfo::new),
           Map.entry(RestoreList.class, RestoreList::new),

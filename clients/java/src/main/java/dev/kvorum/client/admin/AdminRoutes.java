@@ -119,6 +119,14 @@ public final class AdminRoutes {
       route("GET /admin/keyspaces", VIEW, Void.class, KeyspaceList.class, "keyspaces");
   public static final AdminRoute<Void, KeyspaceInfo> KEYSPACE =
       route("GET /admin/keyspaces/{name}", VIEW, Void.class, KeyspaceInfo.class, "shardsWanted");
+  public static final AdminRoute<Void, ReshardPlan> RESHARD_PLAN =
+      route(
+              "GET /admin/keyspaces/{name}/reshard-plan",
+              VIEW,
+              Void.class,
+              ReshardPlan.class,
+              "splits")
+          .withParameters("shards");
 
   /** If it begins a reshard, the answer is a {@link StartedOperation}. */
   public static final AdminRoute<KeyspaceSettings, KeyspaceInfo> PUT_KEYSPACE =

@@ -1,7 +1,18 @@
 package dev.kvorum.kvnode.overview;
 
+import java.util.Optional;
+
 /** Where a node runs, which decides the commands that warnings suggest. */
 public sealed interface Deployment {
+
+  /** Empty on Kubernetes, where only a port-forward leads to a pod's admin port. */
+  default Optional<AdminPort> reachableAdmin() {
+    return switch (this) {
+      case Kubernetes _ -> Optional.empty();
+      case Local local -> Optional.of(local.admin());
+      case Servers servers -> Optional.of(servers.admin());
+    };
+  }
 
   /**
    * @param cluster the name of the {@code KVCluster}

@@ -48,6 +48,23 @@ class KeyspaceRoomTest {
   }
 
   @Test
+  void thePlanOfAReshardingChangesNothingAndIsRefusedAsTheReshardingWouldBe() throws IOException {
+    useLevel(FeatureLevel.BUDGETS);
+    assertShards(201, "", "a", 6);
+    String plan = "GET /admin/keyspaces/a/reshard-plan";
+    var before = servers.cluster.state();
+
+    assertAnswer(200, "{\"splits\":6,\"merges\":5,\"shardsAtMost\":12}", plan + "?shards=7", "");
+    assertAnswer(400, "shards", plan, "");
+    assertAnswer(400, "shards", plan + "?shards=many", "");
+    assertAnswer(400, "256", plan + "?shards=0", "");
+    assertAnswer(404, "", "GET /admin/keyspaces/b/reshard-plan?shards=7", "");
+    report(_ -> NodeCapacity.ofReplicas(10));
+    assertAnswer(409, "ask for fewer shards", plan + "?shards=100", "");
+    assertEquals(before, servers.cluster.state());
+  }
+
+  @Test
   void unequalNodesAreUsedToTheLastReplica() throws IOException {
     useLevel(FeatureLevel.BUDGETS);
     report(

@@ -19,7 +19,18 @@ final class ShardBoundaries {
   private final TreeSet<Long> wanted = new TreeSet<>();
 
   ShardBoundaries(Reshard reshard) {
-    HashRange.even(reshard.shards()).forEach(range -> wanted.add(range.from()));
+    this(reshard.shards());
+  }
+
+  ShardBoundaries(int shardsWanted) {
+    HashRange.even(shardsWanted).forEach(range -> wanted.add(range.from()));
+  }
+
+  ReshardForecast forecast(List<ShardDescriptor> shards) {
+    int kept = (int) shards.stream().filter(shard -> wanted.contains(shard.range().from())).count();
+    int splits = wanted.size() - kept;
+    int shardsAtMost = Math.min(shards.size() + splits, ClusterState.SHARDS_AT_ONCE_MAX);
+    return new ReshardForecast(splits, shards.size() - kept, shardsAtMost);
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.http.admin;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.client.admin.KeyspaceList;
+import dev.kvorum.client.admin.ReshardPlan;
 import dev.kvorum.client.admin.ResourceId;
 import dev.kvorum.client.http.DurationText;
 import dev.kvorum.kvnode.control.AdminRequestOutcome;
@@ -21,6 +22,7 @@ import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.KeyspaceValidation;
 import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.meta.ShardPhase;
+import dev.kvorum.kvnode.meta.balance.ReshardForecast;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
@@ -51,6 +53,7 @@ final class KeyspaceService {
         AdminRoutes.KEYSPACES,
         _ -> Answer.ok(new KeyspaceList(KeyspaceJson.all(state(), cluster.clusterView()))));
     router.on(AdminRoutes.KEYSPACE, call -> show(call.name()));
+    router.on(AdminRoutes.RESHARD_PLAN, call -> reshardPlan(call.name(), call.query()));
     router.on(AdminRoutes.PUT_KEYSPACE, call -> put(call.name(), call.request(), call.audit()));
     router.on(AdminRoutes.DROP_KEYSPACE, call -> drop(call.name(), call.query(), call.audit()));
     router.on(
@@ -60,6 +63,25 @@ final class KeyspaceService {
   private Answer<KeyspaceInfo> show(String name) {
     ClusterState state = state();
     return Answer.ok(KeyspaceJson.withSize(known(state, name), state, cluster.clusterView()));
+  }
+
+  private Answer<ReshardPlan> reshardPlan(String name, QueryParameters parameters) {
+    ClusterState state = state();
+    String keyspace = known(state, name).name();
+    int shards =
+        parameters
+            .text("shards")
+            .filter(text -> text.matches("[0-9]{1,9}"))
+            .map(Integer::parseInt)
+            .orElseThrow(() -> QueryParameters.bad("shards", "takes the wanted number, as 8."));
+    Optional<RequestRefusal> refusal = cluster.shards().reshardRefusal(state, keyspace, shards);
+    if (refusal.isPresent()) {
+      return Answer.problem(
+          AdminRequestResponses.problem(refusal.get(), ProblemType.KEYSPACE_NOT_FOUND));
+    }
+    var forecast = ReshardForecast.of(state, keyspace, shards);
+    return Answer.ok(
+        new ReshardPlan(forecast.splits(), forecast.merges(), forecast.shardsAtMost()));
   }
 
   private Answer<KeyspaceInfo> put(String name, ServerRequest request, AuditEntry audit) {

@@ -4,19 +4,16 @@ import dev.kvorum.kvnode.control.CopySummary;
 import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Operation;
 import dev.kvorum.kvnode.meta.Operation.Merge;
 import dev.kvorum.kvnode.meta.Operation.Move;
 import dev.kvorum.kvnode.meta.Operation.Reshard;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.balance.ReshardForecast;
 import dev.kvorum.kvnode.shard.replica.CopyProgress.Kind;
-import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** Describes the progress of a running operation. */
 final class OperationProgress {
@@ -32,20 +29,9 @@ final class OperationProgress {
   }
 
   private static String reshard(Reshard reshard, ClusterState state) {
-    Set<Long> are =
-        state.shardsOf(reshard.keyspace()).stream()
-            .map(shard -> shard.range().from())
-            .collect(Collectors.toSet());
-    Set<Long> wanted =
-        HashRange.even(reshard.shards()).stream().map(HashRange::from).collect(Collectors.toSet());
+    var forecast = ReshardForecast.of(state, reshard.keyspace(), reshard.shards());
     return "%d shards; splits to go: %d, merges to go: %d"
-        .formatted(are.size(), lacking(wanted, are), lacking(are, wanted));
-  }
-
-  private static int lacking(Set<Long> wanted, Set<Long> are) {
-    Set<Long> rest = new HashSet<>(wanted);
-    rest.removeAll(are);
-    return rest.size();
+        .formatted(state.shardsOf(reshard.keyspace()).size(), forecast.splits(), forecast.merges());
   }
 
   private static String move(Move move, ClusterState state, Optional<ObservedCluster> observed) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.kvorum.kvnode.health.TimeStatus;
 import dev.kvorum.kvnode.http.metrics.LoadSample;
+import dev.kvorum.kvnode.overview.Deployment;
 import dev.kvorum.kvnode.peer.RefusedCopy;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import java.io.IOException;
@@ -48,6 +49,7 @@ record NodeOverview(
    * @param sweepAgeMillis by shard, of the leaderless replicas that have swept
    * @param time one, or none from a node before 0.6.0
    * @param refusedCopies none from a node before 0.7.0
+   * @param admin its admin port; none on Kubernetes, or from a node before 0.8.0
    */
   record Status(
       String name,
@@ -64,7 +66,8 @@ record NodeOverview(
       Map<Long, Replica> replicas,
       Map<Long, Long> sweepAgeMillis,
       @JsonSetter(nulls = Nulls.AS_EMPTY) List<TimeStatus> time,
-      @JsonSetter(nulls = Nulls.AS_EMPTY) List<RefusedCopy> refusedCopies) {}
+      @JsonSetter(nulls = Nulls.AS_EMPTY) List<RefusedCopy> refusedCopies,
+      @JsonSetter(nulls = Nulls.AS_EMPTY) List<Deployment.AdminPort> admin) {}
 
   /**
    * @param problem why the node can't use its files; empty if it can

@@ -92,7 +92,8 @@ final class NodeOverviewWriter {
         replicas,
         sweepAges,
         List.of(source.time()),
-        source.refusedCopies());
+        source.refusedCopies(),
+        source.deployment().reachableAdmin().stream().toList());
   }
 
   private NodeOverview.Replica replica(ShardStatus shard, ReplicaStatus local) {

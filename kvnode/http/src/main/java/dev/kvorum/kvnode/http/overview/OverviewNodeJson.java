@@ -58,6 +58,9 @@ final class OverviewNodeJson {
             each ->
                 json.put(
                     "roundTripMillis", ClusterSamples.rounded(each.micros() / MICROS_PER_MILLI)));
+    node.status().stream()
+        .flatMap(status -> status.admin().stream())
+        .forEach(admin -> json.put("adminUrl", Runbook.adminUrl(info, admin)));
     node.status().ifPresent(status -> put(status, json.put("uptimeMillis", node.uptimeMillis())));
     return json;
   }

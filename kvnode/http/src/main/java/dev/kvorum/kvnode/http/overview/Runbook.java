@@ -88,23 +88,20 @@ record Runbook(Deployment deployment, OverviewNode self) {
   }
 
   String afterKvArguments() {
-    return switch (deployment) {
-      case Deployment.Kubernetes _ -> "";
-      case Deployment.Local local -> adminOption(local.admin());
-      case Deployment.Servers servers -> adminOption(servers.admin());
-    };
+    return deployment
+        .reachableAdmin()
+        .map(admin -> "--admin " + ShellWord.quoted(adminUrl(self.info(), admin)))
+        .orElse("");
+  }
+
+  static String adminUrl(NodeInfo node, Deployment.AdminPort admin) {
+    return admin.scheme() + "://" + new PeerAddress(address(node).host(), admin.port());
   }
 
   private Step onResource(String text, String verb) {
     return deployment instanceof Deployment.Kubernetes kubernetes
         ? Step.of(text, kubectl(kubernetes, verb + " kv " + kubernetes.cluster()))
         : Step.of(text);
-  }
-
-  private String adminOption(Deployment.AdminPort admin) {
-    String url =
-        admin.scheme() + "://" + new PeerAddress(address(self.info()).host(), admin.port());
-    return "--admin " + ShellWord.quoted(url);
   }
 
   private static String kubectl(Deployment.Kubernetes kubernetes, String arguments) {

@@ -86,7 +86,8 @@ final class ReportedCluster {
           replicas,
           Map.of(),
           time,
-          refusedCopies);
+          refusedCopies,
+          List.of(ADMIN));
     }
   }
 

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -330,6 +332,31 @@ class KubectlPluginTest {
           List.of(), started.stream().flatMap(each -> each.info().command().stream()).toList());
     } finally {
       console.destroy();
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX) // for the options of 'script', which gives the plugin a terminal
+  void onATerminalTheConsoleOpensTheForwardedAddressFromAFile() throws Exception {
+    Path opened = stub.resolve("opened");
+    assertEquals(0, new ProcessBuilder("mkfifo", opened.toString()).start().waitFor());
+    Path opener = home.resolve("xdg-open");
+    Files.writeString(opener, "#!/bin/sh\n{ echo \"$@\"; cat \"$1\"; } >\"$STUB/opened\"\n");
+    assertTrue(opener.toFile().setExecutable(true));
+    environment.putAll(Map.of("DISPLAY", ":0", "SHELL", "/bin/sh"));
+    String line = "PATH=$HOME:$PATH exec \"$STUB/link\" console";
+    var terminal = command().command("script", "-qc", line, "/dev/null");
+    Process script = terminal.redirectInput(ProcessBuilder.Redirect.PIPE).start();
+    try (var out = script.inputReader(UTF_8)) {
+      String address = out.readLine();
+      assertTrue(address.endsWith("/console/#secret=s") && !address.contains(":1234/"), address);
+      List<String> argumentAndPage = Files.readAllLines(opened);
+      assertFalse(argumentAndPage.getFirst().contains("secret"));
+      assertTrue(argumentAndPage.getLast().contains("url=" + address + "\""));
+      script.children().forEach(ProcessHandle::destroy);
+      script.waitFor();
+    } finally {
+      script.destroy();
     }
   }
 

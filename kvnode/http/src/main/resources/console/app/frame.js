@@ -8,6 +8,7 @@ import { icon, logo } from "../ui/icons.js";
 import { empty, notice } from "../ui/states.js";
 import { toastsView } from "../ui/toast.js";
 import { isStale, live, startPolling, togglePause } from "./live.js";
+import { otherConsoles } from "./other-consoles.js";
 import { afterRedraw, drawWith, redraw } from "./redraw.js";
 import { currentRoute, href } from "./route.js";
 import { hasSecret, session, signOut, takeSecret, token } from "./session.js";
@@ -111,9 +112,10 @@ function freshness() {
 }
 
 function whyStale() {
-  const { problem, paused } = live;
-  if (!problem || paused || !isStale()) return nothing;
-  return html`<div class="why-stale">${notice("warning", problem.title, problem.message)}</div>`;
+  const { overview, problem, paused } = live;
+  if (!overview || !problem || paused || !isStale()) return nothing;
+  const text = html`${problem.message}${otherConsoles(overview)}`;
+  return html`<div class="why-stale">${notice("warning", problem.title, text)}</div>`;
 }
 
 function user() {

@@ -6,6 +6,9 @@ import { session } from "./session.js";
 
 const POLL_MILLIS = 1000;
 const STALE_MILLIS = 5000;
+/** An administrator may change the user's rights while the page is open. */
+const RIGHTS_MILLIS = 3000;
+const TIMEOUT_MILLIS = 10_000;
 
 export const live = {
   /** @type {import('./types.js').Overview | undefined} the last answer */
@@ -18,6 +21,7 @@ export const live = {
 };
 
 let polling = false;
+let rightsReadAtMillis = 0;
 
 export function startPolling() {
   const tick = () => {
@@ -37,16 +41,22 @@ export async function refresh() {
   if (polling || session.refusal || isForbidden()) return;
   polling = true;
   try {
-    session.me ??= await requestJson("GET", "admin/me");
+    if (!session.me || Date.now() - rightsReadAtMillis > RIGHTS_MILLIS) {
+      session.me = await requestJson("GET", "admin/me", { timeoutMillis: TIMEOUT_MILLIS });
+      rightsReadAtMillis = Date.now();
+    }
     const query = { since: live.overview?.cursor };
-    const overview = await requestJson("GET", "admin/overview", { query, timeoutMillis: 10_000 });
+    const overview = await requestJson("GET", "admin/overview", {
+      query,
+      timeoutMillis: TIMEOUT_MILLIS,
+    });
     live.overview = overview;
     live.answeredAtMillis = Date.now();
     live.problem = undefined;
     collect(overview, live.answeredAtMillis);
   } catch (caught) {
     live.problem = asProblem(caught);
-    if (isForbidden()) live.overview = undefined;
+    if (isForbidden()) live.overview = session.me = undefined;
   } finally {
     polling = false;
     redraw();

@@ -1,5 +1,5 @@
-// What nodes and shards are called.
-import { readable } from "../ui/format.js";
+// What nodes, keyspaces and shards are called.
+import { printable, readable } from "../ui/format.js";
 import { live } from "./live.js";
 
 /** A node that has left the cluster has only its id. */
@@ -24,6 +24,15 @@ export function withNames(/** @type {string} */ text) {
     );
     return node ? nodeName(node.id) : words;
   });
+}
+
+/** The API adds "~" and the id to the name of a dropped keyspace, and "+" to that of a restored one. */
+export function keyspaceName(/** @type {string} */ name) {
+  const [, plain, mark, id] = /^(.*)([~+])(\d+)$/.exec(name) ?? [];
+  if (!mark) return printable(name);
+  const twins = live.overview?.keyspaces.filter((each) => each.name.startsWith(plain + mark)) ?? [];
+  const state = mark === "~" ? "dropped" : "being restored";
+  return `${printable(plain)} (${state}${twins.length > 1 ? `, id ${id}` : ""})`;
 }
 
 export function shardName(/** @type {string} */ id) {

@@ -7,7 +7,7 @@
  * @property {boolean} complete
  * @property {number} nowMillis
  * @property {string} answeredBy
- * @property {{ id: string, name: string, level: number,
+ * @property {{ id: string, name: string, level: number, namespace?: string,
  *   kv?: { before: string, after: string } }} cluster
  * @property {{ severity: 'ok' | 'warning' | 'critical', text: string }} health
  * @property {Warning[]} warnings
@@ -30,7 +30,7 @@
  * @typedef {{ id: string, ordinal: number, name: string, address: string, zone: string,
  *   membership: 'member' | 'draining' | 'dead' | 'dead-draining',
  *   state: 'ready' | 'starting' | 'warming-up' | 'unhealthy' | 'stopping' | 'silent' | 'old',
- *   detail?: string,
+ *   detail?: string, adminUrl?: string,
  *   replicas: number, leaders: number, version?: string, level?: number, shouldNotLead?: string,
  *   replaced?: boolean,
  *   silentMillis?: number, uptimeMillis?: number, roundTripMillis?: number, sync?: string,

@@ -29,6 +29,11 @@ const NOTABLE = [
   (shard) => shard.health === "at-risk",
 ];
 
+/** The shards that own keys. The node's sentence on health counts only these. */
+export function serving(/** @type {Shard[]} */ shards) {
+  return shards.filter(({ phase }) => !["planned", "founding", "absorbed"].includes(phase));
+}
+
 /** Nodes by zone, and then by ordinal. */
 export function rowsOf(/** @type {import('../app/types.js').ClusterNode[]} */ nodes) {
   return nodes.toSorted((a, b) => a.zone.localeCompare(b.zone) || a.ordinal - b.ordinal);

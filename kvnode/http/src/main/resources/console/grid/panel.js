@@ -1,7 +1,7 @@
 // The side panel of the selected shard. The grid stays in use beside it.
 import { operationView } from "../activity/operations.js";
 import { past } from "../app/history.js";
-import { nodeName, shardName } from "../app/names.js";
+import { keyspaceName, nodeName, shardName } from "../app/names.js";
 import { afterRedraw } from "../app/redraw.js";
 import { href, replace } from "../app/route.js";
 import { html, nothing } from "../lit.js";
@@ -104,7 +104,9 @@ function summary(/** @type {Shard} */ shard) {
   const share = number(((hashTo - hashFrom) / 2 ** 32) * 100);
   const sweep = sweepAgeMillis === undefined ? "Not known" : ago(sweepAgeMillis);
   return facts([
-    keyspace ? ["Keyspace", clipped(keyspace)] : ["Holds", "The map of all other shards"],
+    keyspace
+      ? ["Keyspace", clipped(keyspaceName(keyspace))]
+      : ["Holds", "The map of all other shards"],
     [
       "Hashes",
       keyspace

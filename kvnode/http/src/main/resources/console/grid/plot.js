@@ -1,12 +1,13 @@
 // Nodes × shards as a picture. For keyboards and screen readers it is a list box of shards.
+import { keyspaceName } from "../app/names.js";
 import { afterRedraw } from "../app/redraw.js";
 import { replace } from "../app/route.js";
 import { css, html, nothing, repeat, svg } from "../lit.js";
 import { nodeState } from "../nodes/state.js";
 import { clipped } from "../ui/content.js";
-import { count, printable } from "../ui/format.js";
+import { count } from "../ui/format.js";
 import { columnView } from "./column.js";
-import { HEAD_HEIGHT, ROW_HEIGHT, groupsOf, rowsOf } from "./layout.js";
+import { HEAD_HEIGHT, ROW_HEIGHT, groupsOf, rowsOf, serving } from "./layout.js";
 import { selecting, selection } from "./selection.js";
 import { INSET, availableWidth, follow } from "./viewport.js";
 
@@ -104,10 +105,12 @@ function rowHead(
 function groupHead(/** @type {import('./layout.js').Group} */ { keyspace, x, width, columns }) {
   const place = css({ left: `${x}px`, width: `${width}px` });
   if (!keyspace) return html`<span ${place} title="The shard that holds the map">meta</span>`;
-  return html`<a ${place} href=${selecting({ keyspace })} title="Show only ${printable(keyspace)}">
+  const name = keyspaceName(keyspace);
+  const shards = serving(columns.map(({ shard }) => shard));
+  return html`<a ${place} href=${selecting({ keyspace })} title="Show only ${name}">
     <span class="clip"
-      ><bdi>${printable(keyspace)}</bdi>
-      ${width > 160 ? html`<small>${count(columns.length, "shard")}</small>` : nothing}</span
+      ><bdi>${name}</bdi>
+      ${width > 160 ? html`<small>${count(shards.length, "shard")}</small>` : nothing}</span
     ></a
   >`;
 }

@@ -8,7 +8,10 @@ import { notice } from "../ui/states.js";
 import { base64url, plainTextOf } from "./bytes.js";
 import { read, send } from "./store.js";
 
-/** @typedef {import('./store.js').Stored} Stored */
+/**
+ * @typedef {import('./store.js').Stored} Stored
+ * @typedef {'done' | 'found' | 'open'} Outcome `found`: a read shows what the user wanted
+ */
 
 export class Change {
   /** Somebody else has written or deleted the key, and `stored` is what they left. */
@@ -40,10 +43,10 @@ export class Change {
 
   /**
    * Sends the write, and reads the key again unless its outcome is clear.
-   * @param {'PUT' | 'DELETE'} method
+   * @param {'PUT' | 'PATCH' | 'DELETE'} method
    * @param {import('../app/api.js').Options} options
    * @param {(now: Stored | undefined) => boolean} isAsWanted
-   * @returns {Promise<'done' | 'found' | 'open'>} `found`: the read shows what the user wanted
+   * @returns {Promise<Outcome>}
    */
   async attempt(method, options, isAsWanted) {
     try {
@@ -51,8 +54,11 @@ export class Change {
       return "done";
     } catch (caught) {
       const problem = asProblem(caught);
+      // A new TTL leaves the ETag as it is, so no read tells whether it has arrived.
+      if (problem.unknown && method === "PATCH") throw problem;
+      const isConflict = problem.status === 412 || problem.type === "key-not-found";
       if (problem.type === "needs-raft" && !this.isLeaderless) this.#refusedCondition = true;
-      else if (!problem.unknown && problem.status !== 412) throw problem;
+      else if (!problem.unknown && !isConflict) throw problem;
       else if (await this.#readAgain(problem, isAsWanted)) return "found";
       // The main button now means something else, so a second Enter must not reach it.
       afterRedraw(() => document.getElementById("key-notices")?.focus());
@@ -124,7 +130,7 @@ export class Change {
     const words = text === undefined ? operands : [text, ...operands];
     return kvKeys(
       verb,
-      ...(this.keyspace === "default" ? [] : ["--keyspace", this.keyspace]),
+      this.keyspace,
       ...(this.isLeaderless ? [] : condition),
       ...options,
       ...(text === undefined ? [`--key64=${base64url(this.key)}`] : []),

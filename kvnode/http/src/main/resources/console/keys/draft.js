@@ -1,15 +1,18 @@
 // What the user has entered for a key, and how it is saved.
+import { asProblem } from "../app/api.js";
 import { live } from "../app/live.js";
 import { printable } from "../ui/format.js";
 import { encode, encodingError } from "./bytes.js";
 import { Change } from "./change.js";
 import { read } from "./store.js";
-import { ttlUntil } from "./ttl.js";
+import { ttlError, ttlUntil } from "./ttl.js";
 import { TEXT_BYTES_MAX } from "./value.js";
 
 /** @typedef {import('./store.js').Stored} Stored */
 
 const COMMAND_VALUE_MAX = 120;
+/** From this feature level on, a put takes `ttl=keep`. */
+const KEPT_TTLS_LEVEL = 8;
 
 export class Draft {
   /** @type {{ name: string, value: Uint8Array<ArrayBuffer> } | undefined} takes the text's place */
@@ -20,6 +23,8 @@ export class Draft {
   ttl = "";
   /** As it is typed. */
   keyText = "";
+  /** After a conflict the user may type the first value again, to put it back. */
+  #hasSentValue = false;
 
   /**
    * @param {import('./store.js').Target} target
@@ -33,45 +38,86 @@ export class Draft {
     this.text = this.obstacle ? "" : (original?.text ?? "");
   }
 
-  /** A value that can't be edited is written again as it is, as to change only its TTL. */
   get value() {
-    return (
-      this.file?.value ?? (this.obstacle && this.original ? this.original.value : encode(this.text))
-    );
+    return this.file?.value ?? encode(this.text);
+  }
+
+  /** Otherwise the value is not sent: a write gives it a new ETag, and its holder loses a lock. */
+  get writesValue() {
+    const { original, file } = this;
+    if (!original || this.#hasSentValue) return true;
+    if (file) return !isSame(file.value, original.value);
+    return !this.obstacle && this.text !== original.text;
+  }
+
+  get changesOnlyTtl() {
+    return !this.writesValue && this.ttl !== "";
+  }
+
+  /** Whether the user would lose something if the dialog closed. */
+  get hasEdits() {
+    return this.ttl !== "" || (this.original ? this.writesValue : this.value.length > 0);
   }
 
   get textError() {
     return encodingError(this.keyText) ?? (this.file ? undefined : encodingError(this.text));
   }
 
-  /** A key that has expired has no time left to keep. */
   get ttlError() {
+    if (this.ttl) return ttlError(this.ttl);
+    // A key that has expired has no time left to keep.
     const hasExpired =
       !this.change.stored && (this.original?.expiresAtMillis ?? Infinity) < Date.now();
-    return hasExpired && !this.ttl.trim() ? "Give the key a new TTL, or none." : undefined;
+    return hasExpired ? "Give the key a new TTL, or none." : undefined;
   }
 
+  /** @returns {Promise<import('./change.js').Outcome | 'unchanged'>} */
   async save() {
-    const { change, value } = this;
-    const keepsTtl = this.original && !this.ttl.trim() && !change.isLeaderless;
+    const { change, ttl } = this;
+    if (this.changesOnlyTtl) return change.attempt("PATCH", { query: { ttl } }, () => false);
+    if (!this.writesValue) return "unchanged";
+    this.#hasSentValue = true;
+    if (this.#nodeKeepsTtl) {
+      try {
+        return await this.#put("keep");
+      } catch (caught) {
+        // A user without an admin level can't see the cluster's feature level.
+        if (asProblem(caught).type !== "not-available") throw caught;
+      }
+    }
     // A renewal changes no ETag, so only a new read tells the time that is left.
-    const latest = keepsTtl ? (await read(change)).stored : undefined;
-    const options = { body: value, query: { ttl: this.#ttl(latest ?? change.stored) } };
-    const isMine = (/** @type {Stored | undefined} */ now) =>
-      change.unknown &&
-      now?.value.length === value.length &&
-      now.value.every((byte, at) => byte === value[at]);
-    return change.attempt("PUT", options, isMine);
+    const latest = this.#keepsTtl ? (await read(change)).stored : undefined;
+    return this.#put(this.#statedTtl(latest ?? change.stored));
   }
 
+  /** kv has no verb that changes only a TTL. */
   command() {
-    const ttl = this.#ttl(this.change.stored);
+    if (!this.writesValue) return undefined;
+    const ttl = this.#nodeKeepsTtl ? "keep" : this.#statedTtl(this.change.stored);
     return this.change.command("put", ttl ? ["--ttl", ttl] : [], [this.#operand()]);
   }
 
-  #ttl(/** @type {Stored | undefined} */ stored) {
+  #put(/** @type {string | undefined} */ ttl) {
+    const { change, value } = this;
+    const isMine = (/** @type {Stored | undefined} */ now) =>
+      change.unknown && now !== undefined && isSame(now.value, value);
+    return change.attempt("PUT", { body: value, query: { ttl } }, isMine);
+  }
+
+  get #keepsTtl() {
+    return this.original !== undefined && !this.ttl && !this.change.isLeaderless;
+  }
+
+  /** A key that is gone has no TTL that a node could keep. */
+  get #nodeKeepsTtl() {
+    const level = live.overview?.cluster.level ?? KEPT_TTLS_LEVEL;
+    return this.#keepsTtl && this.change.stored !== undefined && level >= KEPT_TTLS_LEVEL;
+  }
+
+  /** The typed TTL, or else the time that the key has left. */
+  #statedTtl(/** @type {Stored | undefined} */ stored) {
     if (this.change.isLeaderless) return undefined;
-    if (this.ttl.trim() || !this.original) return this.ttl.trim();
+    if (this.ttl || !this.original) return this.ttl;
     const { expiresAtMillis } = stored ?? this.original;
     if (expiresAtMillis !== undefined) return ttlUntil(expiresAtMillis);
     // Without "none" the keyspace's default would apply. Feature level 1 has neither.
@@ -86,6 +132,10 @@ export class Draft {
       text.length <= COMMAND_VALUE_MAX && printable(text) === text && !/^(@|-$)/.test(text);
     return isWord && !this.obstacle ? text : "@FILE";
   }
+}
+
+function isSame(/** @type {Uint8Array} */ one, /** @type {Uint8Array} */ other) {
+  return one.length === other.length && one.every((byte, at) => byte === other[at]);
 }
 
 function obstacleOf(/** @type {Stored} */ { value, text }) {

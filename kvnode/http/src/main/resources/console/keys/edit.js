@@ -67,28 +67,51 @@ function open(title, draft, keyView, onSaved) {
     wide: true,
     body: () => html`
       ${draft.change.notices("The value may have been saved", conflictText(draft))} ${keyView()}
-      <div class="key-values">${storedNow(draft.change)} ${valueField(draft)}</div>
-      <div class="key-values">${ttlField(draft)} ${fileField(draft)}</div>
+      ${isTtlInConflict(draft) ? ttlFields(draft) : allFields(draft)}
     `,
     command: () => (draft.change.key ? draft.command() : undefined),
     confirm: () => {
+      if (isTtlInConflict(draft)) return "Set the TTL";
       if (draft.change.conflict) return draft.change.stored ? "Overwrite" : "Create again";
       return draft.original ? "Save" : "Create";
     },
     disabled: () =>
       (draft.change.key && keyError(draft.change)) ||
+      ttlObstacle(draft) ||
       draft.textError ||
       draft.fileError ||
       draft.ttlError,
+    hasEdits: () => draft.hasEdits,
     submit: async () => {
+      const saved = draft.changesOnlyTtl ? "The TTL is changed." : "The key is saved.";
       const outcome = await draft.save().finally(reload);
       if (outcome === "open") return false;
       onSaved?.();
-      return outcome === "done"
-        ? "The key is saved."
-        : "The answer was lost, but the key now has your value.";
+      return {
+        done: saved,
+        found: "The answer was lost, but the key now has your value.",
+        unchanged: "You have changed nothing, so nothing was written.",
+      }[outcome];
     },
   });
+}
+
+/** The user has changed no value, so the one that they began with must not come back. */
+function isTtlInConflict(/** @type {Draft} */ draft) {
+  return draft.change.conflict && !draft.writesValue;
+}
+
+function ttlObstacle(/** @type {Draft} */ draft) {
+  return isTtlInConflict(draft) && !draft.change.stored ? "The key is gone." : undefined;
+}
+
+function ttlFields(/** @type {Draft} */ draft) {
+  return draft.change.stored ? [storedNow(draft.change), ttlField(draft)] : nothing;
+}
+
+function allFields(/** @type {Draft} */ draft) {
+  return html`<div class="key-values">${storedNow(draft.change)} ${valueField(draft)}</div>
+    <div class="key-values">${ttlField(draft)} ${fileField(draft)}</div>`;
 }
 
 function keyError(/** @type {Change} */ change) {
@@ -96,11 +119,13 @@ function keyError(/** @type {Change} */ change) {
 }
 
 /** @returns {[string, string]} */
-function conflictText(/** @type {Draft} */ { change, original }) {
+function conflictText(/** @type {Draft} */ { change, original, writesValue }) {
   if (!change.stored)
     return ["This key is gone", "It was deleted or has expired since you read it."];
   const title = original ? "Somebody else has changed this key" : "This key exists already";
-  return [title, "Compare the two values. Overwrite replaces the stored one with yours."];
+  return writesValue
+    ? [title, "Compare the two values. Overwrite replaces the stored one with yours."]
+    : [title, "Your TTL is not set yet. You can set it on the value below, which stays."];
 }
 
 function storedNow(/** @type {Change} */ { conflict, stored }) {
@@ -119,7 +144,7 @@ function ttlField(/** @type {Draft} */ draft) {
     placeholder: ttlByDefault(draft),
     error: draft.ttlError,
     hint: "As 30s, 15m or 7d, or none.",
-    onInput: (ttl) => (draft.ttl = ttl),
+    onInput: (ttl) => (draft.ttl = ttl.trim()),
   });
 }
 

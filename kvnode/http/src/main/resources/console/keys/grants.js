@@ -27,6 +27,17 @@ export function lacksWrite(/** @type {import('./store.js').Target} */ target) {
   return may("write", target) ? undefined : "None of your grants allows writing this key.";
 }
 
+/** Why the user may not delete all keys with this prefix. One grant must have both rights. */
+export function lacksRangeDelete(/** @type {import('./store.js').Target} */ { keyspace, key }) {
+  const allows = (/** @type {import('../app/session.js').Grant} */ grant) =>
+    [keyspace, "*"].includes(grant.keyspace) &&
+    key.startsWith(keyOf(grant.prefix ?? "")) &&
+    ["read", "write"].every((right) => grant.may.includes(right));
+  return !session.me || session.me.grants.some(allows)
+    ? undefined
+    : "None of your grants allows both reading and writing all these keys.";
+}
+
 /** Why the user may not write any key of the keyspace. */
 export function lacksAnyWrite(/** @type {string} */ keyspace) {
   return !session.me || granted("write", keyspace).some((grant) => grant.keyspace === keyspace)

@@ -7,6 +7,7 @@ import { icon } from "../ui/icons.js";
 import { empty, failed, loading } from "../ui/states.js";
 import { shown } from "./bytes.js";
 import { cursors, listing, reload, turnTo } from "./data.js";
+import { deletePrefixButton } from "./delete-prefix.js";
 import { granted, may } from "./grants.js";
 import { addressOf, addressOfPrefix, prefixOf } from "./place.js";
 import { timeLeft } from "./ttl.js";
@@ -19,7 +20,7 @@ export function listView(/** @type {Place} */ place) {
   const isAllowed = may("read", { ...place, key: prefixOf(place) });
   return html`<section class="card key-list" aria-label="List of keys" aria-busy=${listing.busy}>
     <header>
-      ${crumbs(place)}
+      ${crumbs(place)} ${isAllowed ? deletePrefixButton(place) : nothing}
       ${button({ label: "Reload", icon: "refresh", kind: "icon", onClick: reload })}
     </header>
     ${isAllowed ? content(place) : grantsView(place)}
@@ -79,7 +80,7 @@ function rowView(/** @type {Place} */ place, /** @type {import('./store.js').Row
       aria-current=${!isFolder && key === place.key ? "true" : nothing}
     >
       ${icon(isFolder ? "folder" : "file")}
-      ${name ?? clipped(visible(shown(key.slice(folder.length))))}
+      ${name ?? html`<bdi>${visible(shown(key.slice(folder.length)))}</bdi>`}
       ${
         expiresAtMillis === undefined
           ? nothing

@@ -7,7 +7,7 @@ import { html, nothing } from "../lit.js";
 import { button } from "../ui/button.js";
 import { field, select } from "../ui/field.js";
 import { empty } from "../ui/states.js";
-import { listing, moveTo, place as shownPlace } from "./data.js";
+import { moveTo, place as shownPlace } from "./data.js";
 import { detailView } from "./detail.js";
 import { openNewKey } from "./edit.js";
 import { lacksAnyWrite } from "./grants.js";
@@ -50,19 +50,7 @@ function view(/** @type {Place} */ place) {
       <div class="card">${empty({ icon: "keyspaces", title: "No such keyspace", text })}</div>`;
   }
   return html`${toolbar(place)}
-    <div class="key-panes">
-      ${listView(place)} ${place.key ? detailView(place) : placeholder(place)}
-    </div>`;
-}
-
-/** Keeps the list at its width, unless there is nothing to choose. */
-function placeholder(/** @type {Place} */ place) {
-  if (!listing.busy && !listing.value?.rows.length && !(listing.value && place.search))
-    return nothing;
-  const text = "Its value, ETag and TTL appear here.";
-  return html`<div class="key-placeholder">
-    ${empty({ icon: "file", title: "Choose a key", text })}
-  </div>`;
+    <div class="key-panes">${listView(place)} ${place.key ? detailView(place) : nothing}</div>`;
 }
 
 function toolbar(/** @type {Place} */ place) {

@@ -16,6 +16,8 @@ import { base64url, decode, memberOf } from "./bytes.js";
 
 /** In a leaderless keyspace each large folder takes a request to every shard. */
 const PAGE_ROWS = 50;
+/** A count or a deletion of many keys answers after this time with a cursor, and can be stopped. */
+const PART_TIMEOUT = "3s";
 
 /**
  * @param {string} keyspace
@@ -27,14 +29,38 @@ const PAGE_ROWS = 50;
 export async function list(keyspace, prefix, cursor, signal) {
   const form = { delimiter: "/", values: "false", format: "json", limit: `${PAGE_ROWS}` };
   const query = { prefix64: base64url(prefix), cursor, ...form };
+  const askedAtMillis = Date.now();
   const page = await requestJson("GET", `kv/${keyspace}`, { query, signal });
   const rows = page.rows.map((/** @type {Record<string, any>} */ row) => ({
     key: memberOf(row, "key") || memberOf(row, "folder"),
     isFolder: row.bytes === undefined,
     bytes: row.bytes,
-    expiresAtMillis: deadline(row.ttlMs),
+    expiresAtMillis: deadline(askedAtMillis, row.ttlMs),
   }));
   return { rows, cursor: page.cursor };
+}
+
+/**
+ * @param {Target} target its key is the prefix
+ * @param {string | undefined} cursor
+ * @param {AbortSignal} signal
+ * @returns {Promise<{ keys: number, bytes: number, cursor?: string }>}
+ */
+export async function countPart({ keyspace, key }, cursor, signal) {
+  const form = { count: "true", format: "json", timeout: PART_TIMEOUT };
+  const query = { prefix64: base64url(key), cursor, ...form };
+  const page = await requestJson("GET", `kv/${keyspace}`, { query, signal });
+  return { keys: page.rows[0].count, bytes: page.rows[0].bytes, cursor: page.cursor };
+}
+
+/**
+ * @param {Target} target its key is the prefix
+ * @param {string | undefined} cursor
+ * @returns {Promise<{ deleted: number, cursor?: string }>}
+ */
+export function deletePart({ keyspace, key }, cursor) {
+  const query = { prefix64: base64url(key), cursor, timeout: PART_TIMEOUT };
+  return requestJson("DELETE", `kv/${keyspace}`, { query });
 }
 
 /**
@@ -43,6 +69,7 @@ export async function list(keyspace, prefix, cursor, signal) {
  * @returns {Promise<{ stored?: Stored, timing: string | null }>} without `stored` there is no such key
  */
 export async function read(target, { signal, explain } = {}) {
+  const askedAtMillis = Date.now();
   try {
     const response = await send("GET", target, { query: { explain }, signal });
     const value = new Uint8Array(await response.arrayBuffer().catch(cutOff));
@@ -51,7 +78,7 @@ export async function read(target, { signal, explain } = {}) {
       text: decode(value),
       // A proxy that compresses makes the tag weak, and If-Match takes no weak tag.
       etag: response.headers.get("ETag")?.replace(/^W\//, "") ?? "",
-      expiresAtMillis: deadline(response.headers.get("Kvorum-Ttl-Ms")),
+      expiresAtMillis: deadline(askedAtMillis, response.headers.get("Kvorum-Ttl-Ms")),
       readAtMillis: Date.now(),
     };
     return { stored, timing: response.headers.get("Server-Timing") };
@@ -72,8 +99,14 @@ export function send(method, { keyspace, key }, options) {
   return request(method, `kv/${keyspace}`, { ...options, query });
 }
 
-function deadline(/** @type {string | number | null | undefined} */ ttlMillis) {
-  return ttlMillis == null ? undefined : Date.now() + Number(ttlMillis);
+/**
+ * Counts from when the request was sent. A later write with the time that is left also needs a
+ * while to reach the node, and the two delays cancel out.
+ * @param {number} askedAtMillis
+ * @param {string | number | null | undefined} ttlMillis
+ */
+function deadline(askedAtMillis, ttlMillis) {
+  return ttlMillis == null ? undefined : askedAtMillis + Number(ttlMillis);
 }
 
 /** @returns {never} */

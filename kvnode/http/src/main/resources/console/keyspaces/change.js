@@ -5,7 +5,8 @@ import { kvAdmin } from "../ui/command.js";
 import { openDialog } from "../ui/dialog.js";
 import { field } from "../ui/field.js";
 import { count } from "../ui/format.js";
-import { SHARDS_MAX, difference, quotaError, settingsFields, settingsOf } from "./settings.js";
+import { Forecast } from "./forecast.js";
+import { SHARDS_MAX, difference, settingsError, settingsFields, settingsOf } from "./settings.js";
 
 /** @typedef {import('../app/types.js').Keyspace} Keyspace */
 
@@ -18,7 +19,8 @@ export function openChange(/** @type {Keyspace} */ keyspace) {
     body: () => settingsFields(settings, mode),
     command: () => kvAdmin("keyspaces", "set", name, ...changed().options),
     confirm: "Save",
-    disabled: () => (changed().options.length ? quotaError(settings) : "Nothing is changed yet."),
+    disabled: () =>
+      changed().options.length ? settingsError(settings, mode) : "Nothing is changed yet.",
     submit: async () => {
       const { status } = await put(keyspace, changed().json);
       return `Keyspace ${name} is ${status === 202 ? "being changed" : "changed"}.`;
@@ -29,11 +31,8 @@ export function openChange(/** @type {Keyspace} */ keyspace) {
 export function openReshard(/** @type {Keyspace} */ keyspace) {
   const { name } = keyspace;
   let shards = `${keyspace.shardsWanted}`;
-  const plan = () => {
-    const more = Number(shards) - keyspace.shards;
-    if (!more || Number(shards) < 1 || Number(shards) > SHARDS_MAX) return `1 to ${SHARDS_MAX}.`;
-    return `This takes ${count(Math.abs(more), more > 0 ? "split" : "merge")}.`;
-  };
+  const forecast = new Forecast(keyspace);
+  void forecast.ask(shards);
   openDialog({
     title: `Reshard ${name}`,
     body: () => html`
@@ -44,8 +43,12 @@ export function openReshard(/** @type {Keyspace} */ keyspace) {
       ${field({
         label: "Shards",
         value: shards,
-        onInput: (value) => (shards = value),
-        hint: plan(),
+        onInput: (value) => {
+          shards = value;
+          void forecast.ask(value);
+        },
+        hint: forecast.text,
+        error: forecast.refusal,
         type: "number",
         min: 1,
         max: SHARDS_MAX,

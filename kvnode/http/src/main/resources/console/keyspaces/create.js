@@ -1,4 +1,4 @@
-import { request } from "../app/api.js";
+import { asProblem, request } from "../app/api.js";
 import { html } from "../lit.js";
 import { kvAdmin } from "../ui/command.js";
 import { openDialog } from "../ui/dialog.js";
@@ -7,7 +7,7 @@ import {
   KEYSPACE_NAME,
   SHARDS_MAX,
   difference,
-  quotaError,
+  settingsError,
   settingsFields,
   settingsOf,
 } from "./settings.js";
@@ -33,7 +33,11 @@ export function openCreate(/** @type {import('../app/types.js').Overview} */ ove
     value: form[name],
     onInput: (/** @type {string} */ value) => (form[name] = value.trim()),
   });
-  const nameError = () => (form.name && !KEYSPACE_NAME.test(form.name) ? NAME_FORM : undefined);
+  const taken = new Set(overview.keyspaces.map(({ name }) => name));
+  const nameError = () => {
+    if (taken.has(form.name)) return "A keyspace has this name already. Choose another one.";
+    return form.name && !KEYSPACE_NAME.test(form.name) ? NAME_FORM : undefined;
+  };
   const oddNumbers = overview.nodes
     .map((_, index) => `${index + 1}`)
     .filter((_, index) => index % 2 === 0);
@@ -66,7 +70,7 @@ export function openCreate(/** @type {import('../app/types.js').Overview} */ ove
       return kvAdmin("keyspaces", "create", name, ...options, ...changed().options);
     },
     confirm: "Create",
-    disabled: () => nameError() ?? quotaError(settings),
+    disabled: () => nameError() ?? settingsError(settings, form.mode),
     submit: async () => {
       const { name, mode, engine, replicas, shards } = form;
       const numbers = {
@@ -75,8 +79,14 @@ export function openCreate(/** @type {import('../app/types.js').Overview} */ ove
       };
       const json = { mode, engine, ...numbers, ...changed().json };
       const headers = { "If-None-Match": "*" };
-      const { status } = await request("PUT", `admin/keyspaces/${name}`, { json, headers });
-      return `Keyspace ${name} is ${status === 202 ? "being created" : "created"}.`;
+      try {
+        const { status } = await request("PUT", `admin/keyspaces/${name}`, { json, headers });
+        return `Keyspace ${name} is ${status === 202 ? "being created" : "created"}.`;
+      } catch (caught) {
+        if (asProblem(caught).status !== 412) throw caught;
+        taken.add(name); // somebody else has created it since the dialog was opened
+        return false;
+      }
     },
   });
 }

@@ -70,7 +70,7 @@ function stateCell(/** @type {Keyspace} */ keyspace, /** @type {Overview} */ ove
   const having = (/** @type {string} */ health) =>
     shards.filter((shard) => shard.health === health).length;
   const state = (/** @type {unknown} */ mark, text = "") =>
-    html`${mark}${text ? html`<small class="keyspace-note">${text}</small>` : nothing}`;
+    html`${mark}${text ? html`<small class="cell-note">${text}</small>` : nothing}`;
   const reshard = overview.operations.running.find((operation) => operation.keyspace === name);
   if (phase !== "active") return badge(capital(phase), "info");
   if (having("unavailable")) {

@@ -1,5 +1,7 @@
 // The settings that a keyspace gets when it is created, and that can change later.
+import { ttlError } from "../keys/ttl.js";
 import { html, nothing } from "../lit.js";
+import { durationError, millisOf } from "../ui/duration.js";
 import { field } from "../ui/field.js";
 
 /**
@@ -11,6 +13,17 @@ export const KEYSPACE_NAME = /^[a-z][a-z0-9-]{0,62}$/;
 export const SHARDS_MAX = 256;
 
 const UNITS = ["", "Ki", "Mi", "Gi", "Ti"];
+
+/** What is wrong with a typed setting. Nodes take a time of zero for none. */
+const ERRORS = {
+  ttl: (/** @type {string} */ text) => (text === "0s" ? undefined : ttlError(text)),
+  history: (/** @type {string} */ text) =>
+    millisOf(text) === 0 ? undefined : durationError(text, "1m", "7d"),
+  quota: (/** @type {string} */ text) =>
+    Number.isSafeInteger(bytesOf(text || "none"))
+      ? undefined
+      : "A quota is a whole number with Ki, Mi, Gi or Ti, as 512Mi.",
+};
 
 /**
  * @param {import('../app/types.js').Keyspace} [keyspace] none for a new one
@@ -36,7 +49,7 @@ export function settingsFields(/** @type {Settings} */ settings, /** @type {stri
     field({
       label,
       hint,
-      error: name === "quota" ? quotaError(settings) : undefined,
+      error: ERRORS[name](settings[name]),
       placeholder: "None",
       value: settings[name],
       onInput: (value) => (settings[name] = value.trim()),
@@ -52,10 +65,10 @@ export function settingsFields(/** @type {Settings} */ settings, /** @type {stri
   ${setting("quota", "Quota", "For all replicas together, as 512Mi or 10Gi. Above it puts are refused.")}`;
 }
 
-export function quotaError(/** @type {Settings} */ { quota }) {
-  return Number.isSafeInteger(bytesOf(quota || "none"))
-    ? undefined
-    : "A quota is a whole number with Ki, Mi, Gi or Ti, as 512Mi.";
+export function settingsError(/** @type {Settings} */ settings, /** @type {string} */ mode) {
+  return namesFor(mode)
+    .map((name) => ERRORS[name](settings[name]))
+    .find(Boolean);
 }
 
 /**
@@ -65,9 +78,7 @@ export function quotaError(/** @type {Settings} */ { quota }) {
  * @param {string} mode
  */
 export function difference(before, now, mode) {
-  /** @type {(keyof Settings)[]} */
-  const names = mode === "raft" ? ["ttl", "history", "quota"] : ["quota"];
-  const changed = names
+  const changed = namesFor(mode)
     .filter((name) => now[name] !== before[name])
     .map((name) => [name, now[name] || "none"]);
   const { ttl, history, quota } = Object.fromEntries(changed);
@@ -75,6 +86,11 @@ export function difference(before, now, mode) {
     json: { defaultTtl: ttl, history, quotaBytes: quota && bytesOf(quota) },
     options: changed.flatMap(([name, value]) => [`--${name}`, value]),
   };
+}
+
+/** @returns {(keyof Settings)[]} */
+function namesFor(/** @type {string} */ mode) {
+  return mode === "raft" ? ["ttl", "history", "quota"] : ["quota"];
 }
 
 function bytesOf(/** @type {string} */ size) {

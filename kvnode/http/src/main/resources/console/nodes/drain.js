@@ -15,6 +15,20 @@ const ACTIONS = {
   Undrain: { effect: "The node takes replicas again.", result: "takes replicas again" },
 };
 
+/** The warnings that say why replicas can't leave a node that is being drained. */
+export function drainObstacles(
+  /** @type {import('../app/types.js').ClusterNode} */ { id, membership },
+  /** @type {import('../app/types.js').Overview} */ { shards, warnings },
+) {
+  if (!membership.endsWith("draining")) return [];
+  const left = shards.filter(({ replicas }) => replicas.some(({ node }) => node === id));
+  return warnings.filter(
+    (warning) =>
+      warning.name === "KvorumOperationBlocked" &&
+      left.some((shard) => warning.shards.includes(shard.id)),
+  );
+}
+
 export function drainButton(
   /** @type {import('../app/types.js').ClusterNode} */ { id, membership },
 ) {

@@ -3,10 +3,10 @@ import { rowsOf } from "../grid/layout.js";
 import { html, nothing } from "../lit.js";
 import { commandLine, kvAdmin } from "../ui/command.js";
 import { badge, card, clipped, meter, table } from "../ui/content.js";
-import { bytes, count, duration, number, sentence } from "../ui/format.js";
+import { bytes, count, duration, number, readable, sentence } from "../ui/format.js";
 import { icon } from "../ui/icons.js";
 import { withOverview } from "../ui/states.js";
-import { drainButton } from "./drain.js";
+import { drainButton, drainObstacles } from "./drain.js";
 import { nodeState } from "./state.js";
 
 /**
@@ -54,7 +54,8 @@ function nodesCard(/** @type {Overview} */ overview) {
   );
 }
 
-function columnsOf(/** @type {Overview} */ { nodes, warnings }) {
+function columnsOf(/** @type {Overview} */ overview) {
+  const { nodes, warnings } = overview;
   const isWarned = (/** @type {ClusterNode} */ { id }, /** @type {string} */ name) =>
     warnings.some((warning) => warning.name === name && warning.nodes.includes(id));
   /** @type {(import('../ui/content.js').Column<ClusterNode> | false)[]} */
@@ -67,7 +68,7 @@ function columnsOf(/** @type {Overview} */ { nodes, warnings }) {
           clipped(node.address),
         ),
     },
-    { title: "State", cell: stateCell },
+    { title: "State", cell: (node) => stateCell(node, drainObstacles(node, overview)) },
     nodes.some(({ zone }) => zone) && {
       title: "Zone",
       cell: ({ zone }) => (zone ? clipped(zone) : UNKNOWN),
@@ -120,8 +121,17 @@ function columnsOf(/** @type {Overview} */ { nodes, warnings }) {
   return columns.filter((column) => column !== false);
 }
 
-function stateCell(/** @type {ClusterNode} */ node) {
+function stateCell(
+  /** @type {ClusterNode} */ node,
+  /** @type {import('../app/types.js').Warning[]} */ obstacles,
+) {
   const { word, tone } = nodeState(node);
+  if (obstacles.length) {
+    // While other changes run, the node calls a wait only an info.
+    const isStuck = word === "Draining" && obstacles.some(({ severity }) => severity !== "info");
+    return html`${isStuck ? badge("Drain is blocked", "warning") : badge(word, tone)}
+    ${obstacles.map(({ text }) => html`<small class="cell-note">${withNames(readable(text))}</small>`)}`;
+  }
   const roundTrip = known(node.roundTripMillis, (millis) => `round trip ${duration(millis)}`);
   return lines(badge(word, tone), node.detail ? clipped(node.detail) : roundTrip);
 }

@@ -1,4 +1,4 @@
-import { withNames } from "../app/names.js";
+import { keyspaceName, withNames } from "../app/names.js";
 import { memberOf, shown } from "../keys/bytes.js";
 import { addressOf, folderOf } from "../keys/place.js";
 import { html, nothing } from "../lit.js";
@@ -85,7 +85,7 @@ function keyTable(/** @type {Top} */ top) {
   /** @type {import('../ui/content.js').Column<KeyRow>[]} */
   const columns = [
     { title: "Key", cell: keyCell },
-    { title: "Keyspace", kind: "wide", cell: ({ keyspace }) => clipped(keyspace) },
+    { title: "Keyspace", kind: "wide", cell: ({ keyspace }) => clipped(keyspaceName(keyspace)) },
     ...countColumns(top),
   ];
   return table("Table of keys", columns, top.keys, (row) => top.keys.indexOf(row));

@@ -21,11 +21,17 @@ export function kvAdmin(/** @type {(string | number)[]} */ ...words) {
   return `${before} ${shellWords(...words)} ${after}`.trim();
 }
 
-/** The same for a command on a key. Admin ports serve keys, too. */
-export function kvKeys(/** @type {string} */ verb, /** @type {string[]} */ ...words) {
+/**
+ * The same for a command on keys. Admin ports serve keys, too.
+ * @param {string} verb
+ * @param {string} keyspace
+ * @param {string[]} words
+ */
+export function kvKeys(verb, keyspace, ...words) {
   const { before = "kv", after = "" } = live.overview?.cluster.kv ?? {};
   const target = after.replace("--admin", "--endpoints");
-  return [before, verb, target, shellWords(...words)].filter(Boolean).join(" ");
+  const where = keyspace === "default" ? [] : ["--keyspace", keyspace];
+  return [before, verb, target, shellWords(...where, ...words)].filter(Boolean).join(" ");
 }
 
 export function commandLine(/** @type {string} */ command) {

@@ -18,11 +18,20 @@ import { toast, toastsView } from "./toast.js";
  * @property {() => string | undefined} [disabled] why the main button doesn't work yet
  * @property {() => Promise<string | false | void>} submit returns the text of a toast, or false to
  *   stay open. A Problem that it throws is shown in the dialog
+ * @property {() => boolean} [hasEdits] whether Esc must ask before it closes the dialog
+ * @property {() => void} [onClose]
  * @property {boolean} [danger]
  * @property {boolean} [wide]
  */
 
-/** @typedef {{ dialog: Dialog, busy: boolean, problem?: import('../app/api.js').Problem }} Opened */
+/**
+ * @typedef {object} Opened
+ * @property {Dialog} dialog
+ * @property {boolean} busy
+ * @property {boolean} [asksToDiscard]
+ * @property {Element | null} [lastFocused] before that question
+ * @property {import('../app/api.js').Problem} [problem]
+ */
 
 /** @type {Opened | undefined} */
 let opened;
@@ -36,6 +45,7 @@ export function openDialog(/** @type {Dialog} */ dialog) {
 export function closeDialog() {
   // close() gives the focus back to the button that opened the dialog.
   document.querySelector("dialog")?.close();
+  opened?.dialog.onClose?.();
   opened = undefined;
   redraw();
 }
@@ -49,11 +59,24 @@ function view(/** @type {Opened} */ state) {
   const command = dialog.command?.();
   const onSubmit = (/** @type {Event} */ event) => {
     event.preventDefault();
-    void submit(state);
+    if (!state.asksToDiscard) void submit(state);
+  };
+  // Browsers let a page refuse `cancel` only once in a row, so Esc is caught before that event.
+  const onKey = (/** @type {KeyboardEvent} */ event) => {
+    if (event.key === "Escape" && !event.isComposing) onCancel(event);
+  };
+  const onCancel = (/** @type {Event} */ event) => {
+    // A file field sends `cancel` too, when its chooser is closed.
+    const isOfField = event.type === "cancel" && event.target !== event.currentTarget;
+    if (isOfField || !dialog.hasEdits?.()) return;
+    event.preventDefault();
+    toggleQuestion(state);
   };
   return html`<dialog
     class=${dialog.wide ? "wide" : ""}
     aria-labelledby="dialog-title"
+    @keydown=${onKey}
+    @cancel=${onCancel}
     @close=${() => opened === state && closeDialog()}
   >
     <form @submit=${onSubmit} aria-busy=${busy}>
@@ -69,18 +92,37 @@ function view(/** @type {Opened} */ state) {
             : nothing
         }
       </div>
-      <footer>
-        ${button({ label: "Cancel", onClick: closeDialog })}
-        ${button({
-          label: typeof dialog.confirm === "string" ? dialog.confirm : dialog.confirm(),
-          kind: dialog.danger ? "danger" : "primary",
-          disabled: busy ? "The request is on its way." : dialog.disabled?.(),
-          submit: true,
-        })}
-      </footer>
+      <footer>${state.asksToDiscard ? question(state) : buttons(state)}</footer>
     </form>
     ${/* those of the page lie behind the dialog */ toastsView()}
   </dialog>`;
+}
+
+function buttons(/** @type {Opened} */ { dialog, busy }) {
+  return html`${button({ label: "Cancel", onClick: closeDialog })}
+  ${button({
+    label: typeof dialog.confirm === "string" ? dialog.confirm : dialog.confirm(),
+    kind: dialog.danger ? "danger" : "primary",
+    disabled: busy ? "The request is on its way." : dialog.disabled?.(),
+    submit: true,
+  })}`;
+}
+
+function question(/** @type {Opened} */ state) {
+  return html`<strong role="alert">Discard your changes?</strong>
+    ${button({ label: "Keep editing", onClick: () => toggleQuestion(state) })}
+    ${button({ label: "Discard", kind: "danger", onClick: closeDialog })}`;
+}
+
+/** The focus goes to the harmless answer, and afterwards back to where the user was typing. */
+function toggleQuestion(/** @type {Opened} */ state) {
+  state.asksToDiscard = !state.asksToDiscard;
+  if (state.asksToDiscard) state.lastFocused = document.activeElement;
+  afterRedraw(() => {
+    const returns = !state.asksToDiscard && state.lastFocused?.isConnected;
+    const next = returns ? state.lastFocused : document.querySelector("dialog footer button");
+    if (next instanceof HTMLElement) next.focus();
+  });
 }
 
 async function submit(/** @type {Opened} */ state) {

@@ -57,7 +57,9 @@ export function notice(tone, title, text) {
 /** Why a change failed. An unknown outcome is called unknown. */
 export function problemNotice(/** @type {Problem} */ problem) {
   const detail = sentence(problem.message);
+  // The titles of these statuses speak of bodies, parameters and conditions, which no user has typed.
+  const title = [400, 412].includes(problem.status) ? "The node has refused this" : problem.title;
   return problem.unknown
     ? notice("warning", "The outcome is unknown", `The change may have been made. ${detail}`)
-    : notice("danger", problem.title, detail);
+    : notice("danger", title, detail);
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.console.ConsoleProxy.Answer;
 import dev.kvorum.kvnode.http.console.ConsoleFiles;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
@@ -142,6 +143,22 @@ class AllPagesTest {
     browser.click("Drain demo-1");
     browser.awaitText("You have “view”.");
     assertEquals(List.of(), browser.texts("dialog"));
+
+    node.grant("operate");
+    browser.awaitText("Admin level: operate");
+    browser.click("Drain demo-1");
+    browser.control("Drain");
+  }
+
+  @Test
+  void onKubernetesAPageWithoutItsNodeShowsTheCommandForAnotherConsole() {
+    browser.allowInLog("status of 502");
+    String name = "\"name\":\"demo\"";
+    node.show(new RecordedCluster(1).toString().replace(name, name + ",\"namespace\":\"shop\""));
+    browser.open(node.url(""));
+    browser.awaitText("All 4 nodes answer");
+    node.proxy().answer("GET /admin/", new Answer(502, Map.of(), new byte[0]));
+    browser.awaitText("kubectl kv console -n shop --cluster demo");
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.console;
 import static dev.kvorum.kvnode.process.TlsProcessTest.succeeded;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.FreePorts;
 import dev.kvorum.kvnode.cli.Typed;
@@ -112,11 +113,7 @@ class ClosedConsoleTest {
 
   @Test
   void throughKvConsoleAUserWhoMayOnlyLookSeesKeysAndIsOfferedNoChange() throws IOException {
-    String token = tokenOf("viewer", "--level view --grant *::read");
-    Typed typed =
-        Typed.with("KVORUM_ADMIN", ADMIN)
-            .and("KVORUM_CA", files.ca().toString())
-            .and("KVORUM_TOKEN_FILE", Files.writeString(folder.resolve("token"), token).toString());
+    Typed typed = signedIn(tokenOf("viewer", "--level view --grant *::read"));
     kvConsole = Thread.ofPlatform().start(() -> typed.run("console", "--no-open"));
     ProcessCluster.await("kv console has started", () -> !typed.err().isEmpty());
     browser.open(succeeded(typed).strip());
@@ -128,7 +125,36 @@ class ClosedConsoleTest {
     browser.click("salaries/");
     browser.click("ada 6 B");
     browser.awaitText("secret");
-    assertDisabled("New key", "Edit", "Delete");
+    assertDisabled("New key", "Edit", "Delete", "Delete this folder");
+  }
+
+  @Test
+  void theFileThatKvConsoleOpensLeadsTheBrowserIntoTheConsole(@TempDir Path desktop)
+      throws IOException {
+    Path opened = desktop.resolve("opened");
+    for (String opener : List.of("xdg-open", "open")) {
+      Path script = desktop.resolve(opener);
+      Files.writeString(script, "#!/bin/sh\nprintf %s \"$1\" >'" + opened + "'\n");
+      assertTrue(script.toFile().setExecutable(true));
+    }
+    Typed typed =
+        signedIn(tokenOf("desk", "--level operate"))
+            .and("PATH", desktop.toString())
+            .and("DISPLAY", ":0")
+            .and("KV_OUT_IS_SCREEN", "1");
+    kvConsole = Thread.ofPlatform().start(() -> typed.run("console"));
+    ProcessCluster.await("kv has started a browser", () -> opened.toFile().length() > 0);
+
+    browser.open(Path.of(Files.readString(opened)).toUri().toString());
+
+    browser.awaitText("Admin level: operate");
+    assertFalse(browser.driver().getCurrentUrl().contains("secret"));
+  }
+
+  private static Typed signedIn(String token) throws IOException {
+    return Typed.with("KVORUM_ADMIN", ADMIN)
+        .and("KVORUM_CA", files.ca().toString())
+        .and("KVORUM_TOKEN_FILE", Files.writeString(folder.resolve("token"), token).toString());
   }
 
   private void signIn(String token) {

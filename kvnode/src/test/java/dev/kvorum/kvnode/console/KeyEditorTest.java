@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
 
 /** Writes keys on real nodes, while another client does so too, or answers are lost. */
 @Tag("browser")
@@ -64,6 +65,27 @@ class KeyEditorTest {
     browser.click("Create");
     browser.awaitText("This key exists already");
     assertEquals(Optional.of("newer"), other.get("shared"));
+  }
+
+  @Test
+  void escapeAsksBeforeItDropsWhatWasTyped() {
+    other.put("draft", "first");
+    open(other, "draft");
+    browser.control("Value");
+    browser.press(Keys.ESCAPE);
+    awaitShown("first");
+
+    edit(other, "draft", "second");
+    browser.press(Keys.ESCAPE);
+    browser.awaitText("Discard your changes?");
+    browser.screenshots("keys-discard");
+    browser.press(Keys.ESCAPE, Keys.ESCAPE, Keys.ENTER, "!");
+    assertEquals("second!", browser.control("Value").getDomProperty("value"));
+
+    browser.press(Keys.ESCAPE);
+    browser.click("Discard");
+    awaitShown("first");
+    assertEquals(List.of(), proxy.changes());
   }
 
   @Test

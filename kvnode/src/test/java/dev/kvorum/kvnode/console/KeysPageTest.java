@@ -39,6 +39,9 @@ class KeysPageTest {
     browser.awaitText("Page 1: 50 keys");
     browser.click("Next");
     browser.awaitText("Page 2: 10 keys");
+    browser.click("151 4 B");
+    browser.driver().navigate().refresh();
+    browser.awaitText("Page 2: 10 keys");
     assertEquals("150", names().getFirst());
     browser.type("Search by prefix", "12");
     browser.await("it has searched", () -> names().size() == 10 && names().contains("120"));
@@ -125,6 +128,29 @@ class KeysPageTest {
   }
 
   @Test
+  void theOpenFolderFollowsOtherClientsAndShowsLongKeysWhole() {
+    OtherClient other = NODES.create("followed", "{}");
+    browser.open(proxy.url() + "#/keys/followed?folder=web/");
+    browser.awaitText("This folder is empty");
+    String session = "session:0b6f3c1e-52d1-4c57-9a0e-7d1f2b3c4d5e:";
+    other.put("web/" + session + "cart", "tea");
+    other.put("web/" + session + "user", "ada");
+    browser.awaitText("2 keys");
+
+    browser.click(session + "cart 3 B");
+    browser.control("Edit");
+    String isCut = "(name) => name.scrollWidth > name.clientWidth";
+    String names = "[...document.querySelectorAll('.key-rows bdi')]";
+    assertEquals(List.of(false, false), browser.script("return " + names + ".map(" + isCut + ")"));
+    browser.screenshots("keys-long-open");
+    browser.click("Close key");
+    browser.screenshots("keys-long");
+
+    other.delete("web/" + session + "cart");
+    browser.awaitText("1 key");
+  }
+
+  @Test
   void aFailedListIsNotShownAsEmptyAndCanBeTriedAgain() {
     browser.allowInLog("status of 503");
     proxy.answer("GET /kv/", Answer.problem(503, "no-leader", "shard 3 has no leader"));
@@ -133,6 +159,7 @@ class KeysPageTest {
     assertFalse(browser.text().contains("No keys yet"));
     browser.screenshots("keys-failed");
 
+    browser.click("Pause"); // or the page tries again by itself
     proxy.answer("GET /kv/", Answer.json("{\"rows\":[],\"cursor\":\"AQ\"}"));
     browser.click("Try again");
     browser.awaitText("the next page may have more");

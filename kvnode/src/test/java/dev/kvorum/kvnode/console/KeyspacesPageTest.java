@@ -3,10 +3,12 @@ package dev.kvorum.kvnode.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.kvnode.console.ConsoleProxy.Answer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -17,6 +19,7 @@ class KeyspacesPageTest {
 
   @RegisterExtension private static final RealNodes NODES = new RealNodes();
   @RegisterExtension private final Browser browser = new Browser();
+  @AutoClose private final ConsoleProxy proxy = new ConsoleProxy(NODES.cluster().adminPort(0), "");
 
   @Test
   void aKeyspaceIsCreatedChangedReshardedDroppedAndBroughtBack() {
@@ -92,15 +95,62 @@ class KeyspacesPageTest {
   }
 
   @Test
-  void aRefusalStaysInTheDialogAndChangesNothing() {
+  void mistakesAreExplainedAtTheirFields() {
     browser.allowInLog("status of 412");
     browser.open(NODES.url() + "#/keyspaces");
     browser.click("New keyspace");
     browser.type("Name", "default");
+    browser.type("Default TTL", "abc");
+    browser.type("History", "8d");
+    assertEquals(
+        List.of(
+            "A keyspace has this name already. Choose another one.",
+            "Write a number with its unit, as 90s, 15m or 7d, or none.",
+            "Choose a time from 1m to 7d."),
+        fieldErrors());
+    assertEquals("true", browser.control("Create").getDomAttribute("aria-disabled"));
+    browser.screenshots("keyspaces-mistakes");
+
+    browser.type("Name", "raced");
     browser.type("Default TTL", "1m");
+    browser.type("History", "");
+    NODES.create("raced", "{}");
     browser.click("Create");
-    browser.awaitText("There is a keyspace default already.");
-    assertEquals(List.of("0s"), read("default", "defaultTtl"));
+    browser.await("the name is refused", () -> fieldErrors().toString().contains("already"));
+    assertEquals(List.of("0s"), read("raced", "defaultTtl"));
+  }
+
+  @Test
+  void theForecastOfAReshardingHasAllItsSteps() {
+    NODES.create("uneven", "{\"shards\":6,\"engine\":\"memory\"}");
+    browser.open(proxy.url() + "#/keyspaces");
+    browser.click("Reshard uneven");
+    browser.awaitText("It has these shards already.");
+    browser.type("Shards", "7");
+    browser.awaitText("This takes 6 splits and 5 merges. On the way it has up to 12 shards.");
+    browser.screenshots("keyspaces-reshard");
+    browser.type("Shards", "3");
+    browser.awaitText("This takes 3 merges.");
+
+    browser.allowInLog("status of 409");
+    proxy.answer("GET /admin/keyspaces/", Answer.problem(409, "change-refused", "it has no room"));
+    browser.type("Shards", "9");
+    browser.await("the refusal is shown", () -> fieldErrors().equals(List.of("It has no room.")));
+  }
+
+  @Test
+  void theOverviewNamesAFullKeyspaceUntilItsQuotaIsRaised() throws IOException {
+    NODES.create("tight", "{}").put("a", "more than a byte");
+    NODES.cluster().admin(0, "PUT", "/admin/keyspaces/tight", "{\"quotaBytes\":1}");
+    browser.open(NODES.url());
+    browser.awaitText("Keyspace tight is full and refuses puts");
+    browser.screenshots("overview-full");
+    Shell.run(browser.texts(".headline code").getFirst());
+    browser.awaitNoText("Keyspace tight is");
+  }
+
+  private List<String> fieldErrors() {
+    return browser.texts("dialog label:has([aria-invalid]) small");
   }
 
   private void runCommand() throws IOException {

@@ -49,6 +49,9 @@ class LiveOverviewTest {
     String name = cluster.admin(2, "GET", "/admin/status").path("name").asText();
     browser.click("Nodes");
     confirm("Drain " + name, "Drain");
+    browser.awaitText("Drain is blocked");
+    browser.awaitText(name + " can't be emptied before another node is there");
+    browser.screenshots("nodes-drain-blocked");
     confirm("Undrain " + name, "Undrain");
     browser.control("Drain " + name);
 
@@ -59,6 +62,28 @@ class LiveOverviewTest {
     cluster.kill(1);
     awaitAllColumns(".unavailable:has(.leader[opacity='0'])");
     assertEquals(List.of("Live"), browser.texts(".freshness"));
+  }
+
+  @Test
+  void whenItsNodeDiesThePageLeadsToTheConsoleOfAnother(@TempDir Path folder)
+      throws IOException, InterruptedException {
+    cluster = new ProcessCluster(folder, 3, "rocksdb", List.of());
+    cluster.awaitReady();
+    String name = cluster.admin(2, "GET", "/admin/status").path("name").asText();
+    browser.allowInLog("net::ERR_");
+    browser.open("http://127.0.0.1:" + cluster.adminPort(0) + "/console/#/nodes");
+    browser.await(
+        "all nodes are ready",
+        () -> browser.texts("td .badge").equals(List.of("Ready", "Ready", "Ready")));
+
+    cluster.kill(0);
+    browser.awaitText("Open this page on another node");
+    assertEquals(2, browser.texts(".why-stale a").size());
+    browser.screenshots("nodes-own-node-dead");
+    browser.click(name);
+
+    browser.awaitText("2 of 3 nodes answer");
+    assertEquals("" + cluster.adminPort(2), browser.script("return location.port"));
   }
 
   /** Tries again as a user would: an election disables a button, or has a request refused. */

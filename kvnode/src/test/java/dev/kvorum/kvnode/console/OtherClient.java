@@ -13,6 +13,8 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Uses a keyspace beside the page. Keys and values have a character for each byte. */
 record OtherClient(int port, String keyspace) {
@@ -48,14 +50,31 @@ record OtherClient(int port, String keyspace) {
     return millis.map(text -> Math.round(Long.parseLong(text) / 3_600_000.0));
   }
 
+  String etag(String key) {
+    return send("GET", key, "", "").headers().firstValue("ETag").orElseThrow();
+  }
+
+  /** Writes the keys from {@code prefix + 1000} on, in one batch. */
+  void fill(String prefix, int keys) {
+    String lines =
+        IntStream.range(1000, 1000 + keys)
+            .mapToObj(number -> "{\"key\":\"%s%d\",\"value\":\"v\"}\n".formatted(prefix, number))
+            .collect(Collectors.joining());
+    assertTrue(send("POST", "", lines).body().contains("\"failed\":0"));
+  }
+
   static String base64(String key) {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(key.getBytes(ISO_8859_1));
   }
 
   private HttpResponse<String> send(String method, String key, String query, String body) {
-    String url = "http://127.0.0.1:%d/kv/%s?timeout=60s&key64=%s%s";
+    return send(method, "&key64=" + base64(key) + query, body);
+  }
+
+  private HttpResponse<String> send(String method, String query, String body) {
+    String url = "http://127.0.0.1:%d/kv/%s?timeout=60s%s";
     var request =
-        HttpRequest.newBuilder(URI.create(url.formatted(port, keyspace, base64(key), query)))
+        HttpRequest.newBuilder(URI.create(url.formatted(port, keyspace, query)))
             .method(method, BodyPublishers.ofString(body, ISO_8859_1));
     try {
       var response = HTTP.send(request.build(), BodyHandlers.ofString(ISO_8859_1));

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -150,6 +151,26 @@ class OverviewPageTest {
     browser.click("Transfer leadership");
     browser.control("New leader");
     assertEquals(List.of("demo-2 (suspect)", "demo-3 (suspect)"), browser.texts("dialog option"));
+  }
+
+  @Test
+  void aDroppedKeyspaceIsCalledDropped() {
+    node.show(new RecordedCluster(2, 2).toString().replace("\"orders\"", "\"orders~1\""));
+    browser.open(node.url("#/overview?shard=3"));
+    browser.awaitText("orders (dropped)");
+    assertFalse(browser.text().contains("~"), browser::text);
+    browser.screenshots("overview-dropped");
+    browser.click("Table");
+    browser.control("Table of shards");
+    assertFalse(browser.text().contains("~"), browser::text);
+  }
+
+  @Test
+  void shardsThatOwnNoKeysAreCountedApartAsInTheSentenceOnHealth() {
+    open(new RecordedCluster(6).inPhase(2, "planned").inPhase(4, "absorbed"));
+    browser.awaitText("5 shards on 4 nodes, 1 more being created, 1 merged and being removed");
+    assertEquals(List.of("4 shards"), browser.texts(".grid-groups small"));
+    browser.screenshots("overview-resharding");
   }
 
   private void open(RecordedCluster cluster) {

@@ -80,6 +80,11 @@ final class RecordedCluster {
     return this;
   }
 
+  RecordedCluster inPhase(int shard, String phase) {
+    ((ObjectNode) json.at("/shards/" + shard)).put("phase", phase);
+    return this;
+  }
+
   @Override
   public String toString() {
     return json.toString();

@@ -16,7 +16,7 @@ import org.openqa.selenium.chromium.ChromiumDriver;
 /** How the page in the current tab looks: its width and colours, screenshots, and axe-core. */
 record Screen(ChromiumDriver driver) {
 
-  static final int WIDE = 1440;
+  static final int WIDE = 1280;
   static final int NARROW = 360;
   private static final int HEIGHT = 900;
   private static final int HEIGHT_MAX = 4000;

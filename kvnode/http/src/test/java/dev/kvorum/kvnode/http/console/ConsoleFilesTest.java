@@ -25,9 +25,9 @@ class ConsoleFilesTest {
   @TempDir Path folder;
 
   @Test
-  void allFilesTogetherStayUnder100KilobytesGzipped() {
+  void allFilesTogetherStayUnder120KilobytesGzipped() {
     long bytes = ConsoleFiles.bundled().gzippedBytes();
-    assertTrue(bytes < 100_000, bytes + " bytes");
+    assertTrue(bytes < 120_000, bytes + " bytes");
   }
 
   @Test

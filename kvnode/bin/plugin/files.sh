@@ -29,7 +29,7 @@ atomic_with_files() {
   run_kv
 }
 
-# A file stays a file, so that kv checks it to its end before it writes a line.
+# A file stays a file, so that kv names it in its messages and needs no second copy.
 import_with_files() {
   local at rejects='' advice="Split it, or use 'kv import' with the cluster's address."
   if take --rejects; then rejects=$value; prepend_option --rejects=.rejects; fi

@@ -287,7 +287,8 @@ class BackupProcessTest {
   private static String rows(ProcessCluster cluster, String keyspace) {
     String rows =
         kv(cluster, "export", "--keyspace", keyspace)
-            .replaceAll("\"ttlMs\":[4-7]\\d{6}}", "\"ttl\":\"over an hour\"}");
+            .replaceAll(
+                "\"ttlMs\":[4-7]\\d{6},\"expiresAtMillis\":\\d+", "\"ttl\":\"over an hour\"");
     assertEquals(13, rows.lines().filter(line -> line.contains("\"etag\"")).count());
     assertTrue(rows.contains("over an hour"));
     return rows;

@@ -260,7 +260,8 @@ class IncrementProcessTest {
 
   /** With the TTL of a renewed key in hours. */
   private String export(String keyspace) {
-    return kv("export --keyspace " + keyspace).replaceAll("\"ttlMs\":(9|10)\\d{6}}", "3 h");
+    return kv("export --keyspace " + keyspace)
+        .replaceAll("\"ttlMs\":(9|10)\\d{6},\"expiresAtMillis\":\\d+", "3 h");
   }
 
   private Path backups() {

@@ -168,7 +168,10 @@ class ReleasedDataTest {
     kv("backup", "create", "--to", backups);
     assertEquals(
         expected("carts"),
-        kv("backup", "cat", "latest", "--in", backups, "--keyspace=carts").lines().toList());
+        kv("backup", "cat", "latest", "--in", backups, "--keyspace=carts")
+            .replaceAll(",\"permanent\":true.*}", "}")
+            .lines()
+            .toList());
   }
 
   @Test

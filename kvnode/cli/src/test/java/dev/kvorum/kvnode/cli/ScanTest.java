@@ -53,7 +53,7 @@ class ScanTest {
       assertEquals("There is more: --cursor AQ\n", text.err());
       Typed json = at(server);
       assertEquals(0, json.run("scan", "--limit=1", "--json"));
-      assertEquals(ROW + "\n", json.out());
+      assertEquals(ROW.replace("}", ",\"permanent\":true}\n"), json.out());
       assertEquals(text.err(), json.err());
     }
   }

@@ -74,8 +74,8 @@ class SnapshotVerbsTest {
           command.typed()::err);
       assertEquals(
           """
-          {"key":"u/1","value":"v","etag":"\\"5\\""}
-          {"key":"u/2","value":"v","etag":"\\"5\\"","ttlMs":5000}
+          {"key":"u/1","value":"v","etag":"\\"5\\"","permanent":true,"export":"begin"}
+          {"key":"u/2","value":"v","etag":"\\"5\\"","ttlMs":5000,"expiresAtMillis":6000,"export":"end"}
           """,
           command.typed().out());
       assertEquals("DELETE /admin/cuts/c1", node.requests.getLast().line());
@@ -89,9 +89,11 @@ class SnapshotVerbsTest {
       assertEquals(
           0, command.run("export --snapshot --start b --limit 2 -o DIR/a.csv", node.url()));
       assertEquals(
-          List.of("key,value,key64,value64", "u/1,v,,", "u/2,v,,"),
+          List.of(
+              "key,value,key64,value64,expiresAt,ttlMs,export",
+              "u/1,v,,,never,,begin",
+              "u/2,v,,,1970-01-01T00:00:06Z,5000,end"),
           Files.readAllLines(folder.resolve("a.csv")));
-      command.assertReports("1 of these keys expire");
     }
   }
 

@@ -227,7 +227,7 @@ class VerbsTest {
     Typed get = typed();
     get.run("get", "a", "--json");
     assertEquals(
-        "{\"keyspace\":\"default\",\"key\":\"a\",\"value\":\"1\",\"etag\":\"\\\"7\\\"\"}\n",
+        "{\"keyspace\":\"default\",\"key\":\"a\",\"value\":\"1\",\"etag\":\"\\\"7\\\"\",\"permanent\":true}\n",
         get.out());
     typed().in(new byte[] {(byte) 0xff}).run("put", "--key64", "_w");
     Typed binary = typed();

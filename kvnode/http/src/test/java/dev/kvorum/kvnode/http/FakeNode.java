@@ -42,7 +42,8 @@ public final class FakeNode implements NodeControl {
         List.of(
             new ShardRoute(1, 0, 1L << 31, Optional.of(BIG_ID), Optional.of(5L)),
             new ShardRoute(2, 1L << 31, 1L << 32, Optional.empty(), Optional.empty()));
-    return new Routes("demo", 7, phase, false, keyspace.equals("default") ? known : List.of());
+    return new Routes(
+        "demo", 7, phase, false, 60_000, keyspace.equals("default") ? known : List.of());
   }
 
   @Override

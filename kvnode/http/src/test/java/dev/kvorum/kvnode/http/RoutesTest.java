@@ -14,7 +14,7 @@ class RoutesTest {
   private static final TestServers SERVERS = new TestServers();
   private static final String ROWS =
       """
-      {"cluster":"demo","node":"7","mode":"raft"}
+      {"cluster":"demo","node":"7","mode":"raft","defaultTtlMs":60000}
       {"shard":1,"hashFrom":0,"hashTo":2147483648,"leader":"17446744073709551615","term":5}
       {"shard":2,"hashFrom":2147483648,"hashTo":4294967296}
       """;

@@ -184,7 +184,7 @@ class SalvagePropertyTest {
       Map<String, Map<String, String>> values = new TreeMap<>();
       for (String keyspace : result.findValuesAsText("keyspace")) {
         values.put(keyspace, new TreeMap<>());
-        for (String line : kv(port, "export", "--keyspace=" + keyspace).lines().toList()) {
+        for (String line : kv(port, "scan", "--json", "--keyspace=" + keyspace).lines().toList()) {
           JsonNode row = Manifest.JSON.readTree(line);
           values.get(keyspace).put(row.path("key").asText(), row.path("value").asText());
         }

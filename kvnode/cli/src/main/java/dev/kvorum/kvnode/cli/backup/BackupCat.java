@@ -1,10 +1,13 @@
 package dev.kvorum.kvnode.cli.backup;
 
+import dev.kvorum.kvnode.cli.format.ExportWriter;
+import dev.kvorum.kvnode.cli.format.FileFormat;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
@@ -56,12 +59,12 @@ final class BackupCat implements Callable<Integer> {
     KeyspaceChain chain = choice.named(id).requireChainOf(keyspace);
     PrintStream out = commandEnvironment.out();
     var printed = new AtomicLong();
-    try (var lines = new PartFormat.LineWriter(out)) {
+    try (var lines = new ExportWriter(FileFormat.NDJSON, out)) {
       chain.read(
           rows -> {
             for (BackupRow row : rows) {
               if (!row.isDeletion()) {
-                lines.write(row);
+                lines.write(SnapshotRows.copied(row, OptionalLong.empty()));
                 printed.incrementAndGet();
               }
             }
@@ -69,6 +72,7 @@ final class BackupCat implements Callable<Integer> {
               throw new OutputClosedException();
             }
           });
+      lines.complete();
     } catch (OutputClosedException e) {
       // As after "| head". Kv reports any other reason.
     }

@@ -40,7 +40,7 @@ final class PartFormat {
   private PartFormat() {}
 
   /** Writes rows as lines. */
-  static final class LineWriter implements Closeable {
+  private static final class LineWriter implements Closeable {
 
     private final JsonLines lines = new JsonLines();
     private final JsonGenerator json;

@@ -5,6 +5,8 @@ import dev.kvorum.client.Version;
 import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutSource;
+import dev.kvorum.kvnode.cli.format.CopiedRow;
+import dev.kvorum.kvnode.cli.format.Lifetime;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.engine.KeyRange;
@@ -12,10 +14,10 @@ import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The rows of a range at one moment, in key order, from a cut as a backup makes it. */
 public final class SnapshotRows {
@@ -23,13 +25,6 @@ public final class SnapshotRows {
   private final MergedRows rows;
   private final KeyRange range;
   private final long atMillis;
-
-  /**
-   * A key with its value.
-   *
-   * @param ttl what was left of it at the moment of the cut
-   */
-  public record Row(Entry entry, Optional<Duration> ttl) {}
 
   /** Uses the rows while the nodes keep the cut. */
   public interface Reader<T> {
@@ -74,12 +69,12 @@ public final class SnapshotRows {
   }
 
   /** Returns nothing at the end of the range. */
-  public Optional<Row> next() throws IOException {
+  public Optional<CopiedRow> next() throws IOException {
     while (rows.hasNext()) {
       BackupRow row = rows.next();
       if (range.contains(row.key())) {
         return Optional.of(
-            new Row(Entry.of(row.key(), row.value(), new Version(row.version())), ttl(row)));
+            copied(row, OptionalLong.of(Math.max(1, row.expiresAtMillis() - atMillis))));
       }
       if (Arrays.compareUnsigned(row.key(), range.start()) >= 0) {
         break;
@@ -88,9 +83,14 @@ public final class SnapshotRows {
     return Optional.empty();
   }
 
-  private Optional<Duration> ttl(BackupRow row) {
-    return row.expiresAtMillis() == StoredValue.NEVER
-        ? Optional.empty()
-        : Optional.of(Duration.ofMillis(Math.max(1, row.expiresAtMillis() - atMillis)));
+  /**
+   * @param ttlMillis what is left of the key's life, if it expires
+   */
+  static CopiedRow copied(BackupRow row, OptionalLong ttlMillis) {
+    return new CopiedRow(
+        Entry.of(row.key(), row.value(), new Version(row.version())),
+        row.expiresAtMillis() == StoredValue.NEVER
+            ? Optional.empty()
+            : Optional.of(new Lifetime.Until(row.expiresAtMillis(), ttlMillis)));
   }
 }

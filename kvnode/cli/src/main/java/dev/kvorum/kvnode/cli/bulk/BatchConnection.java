@@ -20,6 +20,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * One connection to a node for requests with many lines. After a failure the next request goes to
@@ -35,6 +37,8 @@ final class BatchConnection implements Closeable {
 
   private static final int TOO_LARGE = 413;
 
+  private static final Pattern BAD_LINE = Pattern.compile("(?s)Line ([1-9][0-9]{0,4}): (.*)");
+
   private final String target;
   private final Duration timeout;
   private final PlainTransport nodes;
@@ -42,6 +46,19 @@ final class BatchConnection implements Closeable {
 
   /** The {@code ID.N} of the open request; empty once a node has refused it. */
   private Optional<String> requestId = Optional.of(writer.next());
+
+  /** A node has refused a whole request for one line, as it may if its limits are not ours. */
+  static final class BadLineException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    /** Among the lines of the request, from 0. */
+    final int index;
+
+    BadLineException(int index, String reason) {
+      super(reason);
+      this.index = index;
+    }
+  }
 
   /**
    * @param first which endpoint to begin with, so that connections are spread over them
@@ -74,7 +91,7 @@ final class BatchConnection implements Closeable {
    *
    * @throws CommandFailedException where the store refuses requests like this one for good
    */
-  List<LineAnswer> send(byte[] body, int lines) {
+  List<LineAnswer> send(byte[] body, int lines) throws BadLineException {
     Request plain =
         new Request("POST", target, Map.of("Content-Type", "application/x-ndjson"), body);
     List<LineAnswer> answers =
@@ -85,7 +102,7 @@ final class BatchConnection implements Closeable {
     return answers;
   }
 
-  private List<LineAnswer> send(Request request, int lines) {
+  private List<LineAnswer> send(Request request, int lines) throws BadLineException {
     try {
       return nodes.send(
           request,
@@ -103,7 +120,7 @@ final class BatchConnection implements Closeable {
     }
   }
 
-  private List<LineAnswer> refusal(ProblemDetail problem, int lines) {
+  private List<LineAnswer> refusal(ProblemDetail problem, int lines) throws BadLineException {
     if (hasWriter()
         && problem.isFromNode()
         && LineAnswer.refusesWriter(problem.status(), problem.type())) {
@@ -111,6 +128,12 @@ final class BatchConnection implements Closeable {
     }
     if (problem.is("rate-limited")) {
       return Collections.nCopies(lines, LineAnswer.RATE_LIMITED);
+    }
+    Matcher badLine = BAD_LINE.matcher(problem.detail());
+    if (problem.is("bad-body")
+        && badLine.matches()
+        && Integer.parseInt(badLine.group(1)) <= lines) {
+      throw new BadLineException(Integer.parseInt(badLine.group(1)) - 1, badLine.group(2));
     }
     boolean single = lines == 1 && problem.status() == TOO_LARGE;
     if (!problem.isTransient() && !single) {

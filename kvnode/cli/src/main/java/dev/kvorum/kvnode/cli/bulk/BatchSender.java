@@ -115,9 +115,9 @@ final class BatchSender implements Runnable {
     if (!open.isAnyInDoubt()) {
       window.begin();
     } else if (window.isOver()) {
-      throw tooLateToRepeat(batch.number(open.firstInDoubt()));
+      throw tooLateToRepeat(listener.name(batch, open.firstInDoubt()));
     }
-    List<LineAnswer> answers = connection.send(batch.bodyOf(lines), lines.size());
+    List<LineAnswer> answers = request(batch, lines);
     List<Integer> stillOpen = open.answer(lines, answers);
     finish(batch, open.first(), open.takeEnded());
     state.goesOn(this);
@@ -134,7 +134,7 @@ final class BatchSender implements Runnable {
     List<WriteOutcome> outcomes = answers.stream().map(LineAnswer::outcome).toList();
     Optional<Duration> pause = policy.pauseAfter(outcomes);
     if (pause.isEmpty()) {
-      throw givenUp(batch.number(stillOpen.getFirst()), obstacle);
+      throw givenUp(listener.name(batch, stillOpen.getFirst()), obstacle);
     }
     if (outcomes.contains(WriteOutcome.UNKNOWN)) {
       ImportState.waitFor(pause.get()); // also at an early end: the user may go on at once
@@ -142,6 +142,17 @@ final class BatchSender implements Runnable {
       state.pause(pause.get());
     }
     return stillOpen;
+  }
+
+  private List<LineAnswer> request(ImportBatch batch, List<Integer> lines) {
+    try {
+      return connection.send(batch.bodyOf(lines, System.currentTimeMillis()), lines.size());
+    } catch (BatchConnection.BadLineException bad) {
+      throw new CommandFailedException(
+          ExitCode.FAILED,
+          listener.name(batch, lines.get(bad.index)) + " was refused: " + bad.getMessage(),
+          "Correct that line first.");
+    }
   }
 
   /** Counts what was written up to the first line whose rejection can't be reported. */
@@ -162,19 +173,19 @@ final class BatchSender implements Runnable {
     }
   }
 
-  private CommandFailedException tooLateToRepeat(long line) {
+  private static CommandFailedException tooLateToRepeat(String line) {
     return new CommandFailedException(
         ExitCode.UNKNOWN,
         "%s may be written or not: no node has confirmed it within %d minutes"
-            .formatted(listener.name(line), Writer.REPEAT_TIME_MAX.toMinutes()),
+            .formatted(line, Writer.REPEAT_TIME_MAX.toMinutes()),
         "");
   }
 
-  private CommandFailedException givenUp(long line, LineAnswer answer) {
+  private static CommandFailedException givenUp(String line, LineAnswer answer) {
     boolean unknown = answer.outcome() == WriteOutcome.UNKNOWN;
     return new CommandFailedException(
         unknown ? ExitCode.UNKNOWN : ExitCode.FAILED,
-        listener.name(line)
+        line
             + (unknown ? " may be written or not" : " could not be written")
             + " after "
             + ResendPolicy.FRUITLESS_TRIES_MAX

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.cli.bulk;
 
 import dev.kvorum.client.http.Endpoints;
-import dev.kvorum.kvnode.cli.format.Content;
 import dev.kvorum.kvnode.cli.format.InputFile;
+import dev.kvorum.kvnode.cli.format.ReadOptions;
 import dev.kvorum.kvnode.cli.format.RowReader;
 import dev.kvorum.kvnode.cli.format.UnreadableFileException;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
@@ -16,9 +16,8 @@ import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.RowProgress;
 import dev.kvorum.kvnode.text.PrintableText;
-import dev.kvorum.kvnode.text.TtlText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -26,6 +25,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,21 +40,20 @@ import picocli.CommandLine.Parameters;
       "  kv import users.csv --dry-run         how the file is read, without writing",
       "  kv import users.csv",
       "  kv import shop.csv --key-column sku --value-column price",
-      "  consul kv export | kv import -        also the JSON of etcd, and a plain JSON object",
+      "  kv import etcd.json --leased skip     also the JSON of Consul, and a plain JSON object",
       "  kv export | kv import - --endpoints http://10.0.0.7:8080",
       "  kv import users.csv --rejects left.ndjson     write the others, and import that file later",
       "",
-      "A file is checked to its end before the first line is written; standard input isn't. Lines of",
-      "one key are written in order. Binary data is base64 in columns or members key64 and",
-      "value64. An import that ends early says with which --from-line it goes on.",
+      "The input is checked to its end before the first line is written, and refused if it is empty or",
+      "shows that it is incomplete. Exported keys expire at their original time. Lines of one key are",
+      "written in order. Binary data is base64 in columns or members key64 and value64. An import that",
+      "ends early says with which --from-line it goes on.",
       "Returns 0 when each line is written."
     })
 public final class Import implements Callable<Integer> {
 
   /** Each has a few megabytes of lines in memory. */
   private static final int CONNECTIONS_MAX = 16;
-
-  private static final int SHOWN_CHARS_MAX = 60;
 
   private final CommandEnvironment commandEnvironment;
 
@@ -76,12 +75,14 @@ public final class Import implements Callable<Integer> {
   private long firstLine;
 
   @Option(
-      names = "--ttl",
-      paramLabel = "TIME",
-      description =
-          "How long keys live whose lines have no ttlMs, 1s to 3650d, or none. Default: that of the"
-              + " keyspace.")
-  private Optional<String> ttl = Optional.empty();
+      names = "--incomplete",
+      description = "Import an input that is empty, or shows that it is only a part.")
+  private boolean takesPart;
+
+  @Option(
+      names = "--stream",
+      description = "Write the lines as they come, without checking the whole input first.")
+  private boolean streams;
 
   @Option(
       names = "--rejects",
@@ -92,6 +93,7 @@ public final class Import implements Callable<Integer> {
   @Option(names = "--dry-run", description = "Read the file, say what would be written, and end.")
   private boolean dryRun;
 
+  @Mixin private TtlParameters ttlParameters;
   @Mixin private ReadParameters readParameters;
   @Mixin private EndpointOptions endpointOptions;
   @Mixin private Output output;
@@ -107,20 +109,23 @@ public final class Import implements Callable<Integer> {
       throw CommandFailedException.usage(
           "--connections is from 1 to " + CONNECTIONS_MAX + ", --from-line from 1 on", "");
     }
-    OptionalLong ttlMillis = ttlMillis();
+    TtlParameters.Choices choices = ttlParameters.choices();
+    ReadOptions options = readParameters.options();
+    var keyspace = new TargetKeyspace(endpointOptions, commandEnvironment);
+    Supplier<TtlRules> ttls = () -> new TtlRules(choices, keyspace);
     try {
-      InputFile input = open();
-      report(input.description());
-      if (dryRun) {
-        return show(check(input));
+      if (regularFile().isPresent() && !streams) {
+        return run(InputFile.of(() -> Files.newInputStream(path()), options), ttls);
       }
-      OptionalLong lines = OptionalLong.empty();
-      if (input.size().isPresent()) { // else it can be read only once
-        FileCheck check = check(input);
-        refuseMalformed(check);
-        lines = OptionalLong.of(check.pairs());
+      try (InputStream stream =
+          file.equals("-") ? commandEnvironment.in() : Files.newInputStream(path())) {
+        if (streams) {
+          return run(InputFile.of(stream, options), ttls);
+        }
+        try (var kept = KeptInput.of(stream, commandEnvironment.environment())) {
+          return run(InputFile.of(kept, options), ttls);
+        }
       }
-      return write(input, lines, ttlMillis);
     } catch (UnreadableFileException wrong) {
       throw CommandFailedException.usage(file + ", " + wrong.getMessage(), wrong.advice());
     } catch (NoSuchFileException missing) {
@@ -131,21 +136,32 @@ public final class Import implements Callable<Integer> {
     }
   }
 
-  private OptionalLong ttlMillis() {
-    return ttl.isEmpty()
-        ? OptionalLong.empty()
-        : TtlText.parse(ttl.get())
-            .orElseThrow(() -> CommandFailedException.usage("--ttl takes " + TtlText.FORM, ""));
+  /**
+   * @param ttls gives new rules for each pass over the input, as they count rows
+   */
+  private int run(InputFile input, Supplier<TtlRules> ttls) throws IOException {
+    if (input.isBlank() && !takesPart) {
+      throw CommandFailedException.usage(
+          (file.equals("-") ? "standard input" : file) + " is empty", ImportRows.INCOMPLETE_ADVICE);
+    }
+    report(input.description());
+    if (dryRun) {
+      return show(check(input, ttls.get()));
+    }
+    if (streams) {
+      return write(input, OptionalLong.empty(), ttls.get());
+    }
+    FileCheck check = check(input, ttls.get());
+    refuseMalformed(check);
+    return write(input, OptionalLong.of(check.pairs()), ttls.get());
   }
 
-  private InputFile open() throws IOException {
-    if (file.equals("-")) {
-      return InputFile.of(commandEnvironment.in(), readParameters.options());
-    }
-    Path path = path();
-    return Files.isRegularFile(path)
-        ? InputFile.of(path, readParameters.options())
-        : InputFile.of(Files.newInputStream(path), readParameters.options());
+  private RowReader rows(InputFile input, TtlRules ttls) throws IOException {
+    return new ImportRows(input.open(), ttls, firstLine, takesPart);
+  }
+
+  private Optional<Path> regularFile() {
+    return file.equals("-") ? Optional.empty() : Optional.of(path()).filter(Files::isRegularFile);
   }
 
   private Path path() {
@@ -156,12 +172,12 @@ public final class Import implements Callable<Integer> {
     commandEnvironment.err().println(file + ": " + PrintableText.escaped(finding));
   }
 
-  private FileCheck check(InputFile input) throws IOException {
-    try (RowReader rows = input.open()) {
+  private FileCheck check(InputFile input, TtlRules ttls) throws IOException {
+    try (RowReader rows = rows(input, ttls)) {
       var progress =
           RowProgress.shownIf(
               commandEnvironment.outIsScreen(), commandEnvironment.err(), "checked");
-      FileCheck check = FileCheck.of(rows, firstLine, progress);
+      FileCheck check = FileCheck.of(rows, progress);
       rows.warnings().forEach(this::report);
       return check;
     }
@@ -176,28 +192,22 @@ public final class Import implements Callable<Integer> {
     }
   }
 
-  private int write(InputFile input, OptionalLong lines, OptionalLong ttlMillis)
-      throws IOException {
+  private int write(InputFile input, OptionalLong lines, TtlRules ttls) throws IOException {
     Endpoints endpoints = endpointOptions.reachableEndpoints(commandEnvironment);
     ImportRun run =
-        new ImportRun(
-            endpoints,
-            endpointOptions.keyspace(),
-            new MissingTtls(ttlMillis),
-            connections,
-            commandEnvironment);
-    Optional<Path> source = input.size().isPresent() ? Optional.of(path()) : Optional.empty();
+        new ImportRun(endpoints, endpointOptions.keyspace(), connections, commandEnvironment);
     ImportRun.Result result;
-    try (Rejects rejects = Rejects.open(rejectsFile, source);
-        RowReader rows = input.open()) {
+    try (Rejects rejects = Rejects.open(rejectsFile, regularFile());
+        RowReader rows = rows(input, ttls)) {
       try {
         result = run.write(rows, firstLine, lines, rejects);
       } finally {
-        if (source.isEmpty()) { // the check has reported those of a file
+        if (streams) { // otherwise the check has reported them
           rows.warnings().forEach(this::report);
         }
       }
     }
+    ttls.defaultTtlNotice().ifPresent(commandEnvironment.err()::println);
     commandEnvironment.out().println(output.isJson() ? json(result) : text(result));
     return result.rejected() == 0 ? ExitCode.OK.number() : ExitCode.FAILED.number();
   }
@@ -233,12 +243,8 @@ public final class Import implements Callable<Integer> {
     commandEnvironment.out().println(lineCount(check.pairs()) + " can be written" + others);
     commandEnvironment.out().print(check.reasons());
     check.firstPairs().stream()
-        .map(pair -> "  " + shown(pair.key()) + " = " + shown(pair.value()))
+        .map(pair -> "  " + pair.key().shown() + " = " + pair.value().shown())
         .forEach(commandEnvironment.out()::println);
     return check.malformed() == 0 ? ExitCode.OK.number() : ExitCode.USAGE.number();
-  }
-
-  private static String shown(Content content) {
-    return PrintableText.of(new String(content.bytes(), StandardCharsets.UTF_8), SHOWN_CHARS_MAX);
   }
 }

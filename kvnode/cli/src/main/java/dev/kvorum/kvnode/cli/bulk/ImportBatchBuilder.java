@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.cli.bulk;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.kvorum.kvnode.cli.format.Lifetime;
 import dev.kvorum.kvnode.cli.format.Row;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,7 +26,11 @@ final class ImportBatchBuilder {
   private final List<Integer> offsets = new ArrayList<>();
   private final List<Long> numbers = new ArrayList<>();
   private final List<Integer> keyHashes = new ArrayList<>();
+  private final List<Long> endsMillis = new ArrayList<>();
   private final LineKind kind;
+
+  /** Of the request, with the TTLs that are added when it is sent. */
+  private int bytes;
 
   ImportBatchBuilder(LineKind kind) {
     this.kind = kind;
@@ -40,11 +45,15 @@ final class ImportBatchBuilder {
       json.writeEndObject();
       json.writeRaw('\n');
     }
-    boolean fits = body.size() + line.size() <= BODY_BYTES_MAX && numbers.size() < LINES_MAX;
+    long end = pair.lifetime() instanceof Lifetime.Until until ? until.epochMillis() : 0;
+    int lineBytes = line.size() + (end == 0 ? 0 : ImportBatch.TTL_BYTES_MAX);
+    boolean fits = bytes + lineBytes <= BODY_BYTES_MAX && numbers.size() < LINES_MAX;
     Optional<ImportBatch> full = fits ? Optional.empty() : take();
     offsets.add(body.size());
     numbers.add(pair.line());
     keyHashes.add(keyHash);
+    endsMillis.add(end);
+    bytes += lineBytes;
     line.writeTo(body);
     return full;
   }
@@ -65,11 +74,14 @@ final class ImportBatchBuilder {
             body.toByteArray(),
             offsets.stream().mapToInt(Integer::intValue).toArray(),
             numbers.stream().mapToLong(Long::longValue).toArray(),
-            keyHashes.stream().mapToInt(Integer::intValue).toArray());
+            keyHashes.stream().mapToInt(Integer::intValue).toArray(),
+            endsMillis.stream().mapToLong(Long::longValue).toArray());
     body.reset();
     offsets.clear();
     numbers.clear();
     keyHashes.clear();
+    endsMillis.clear();
+    bytes = 0;
     return Optional.of(batch);
   }
 }

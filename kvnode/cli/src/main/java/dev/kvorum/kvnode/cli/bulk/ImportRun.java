@@ -13,11 +13,7 @@ import java.util.OptionalLong;
 
 /** Writes rows, shows the progress, and says at an early end where to go on. */
 record ImportRun(
-    Endpoints endpoints,
-    String keyspace,
-    MissingTtls ttls,
-    int connections,
-    CommandEnvironment commandEnvironment) {
+    Endpoints endpoints, String keyspace, int connections, CommandEnvironment commandEnvironment) {
 
   /**
    * @param written lines
@@ -26,7 +22,7 @@ record ImportRun(
   record Result(long written, long rejected, double seconds) {}
 
   /**
-   * @param firstLine lines before it are left out
+   * @param firstLine the first line that the rows may have
    * @param lines how many will be written, where that is known
    * @throws CommandFailedException where it ended early; its advice says where to go on
    */
@@ -39,36 +35,27 @@ record ImportRun(
       Thread.ofPlatform().daemon().name("kv-import-progress").start(progress);
     }
     distributor.run(
-        () -> read(rows, firstLine, distributor, state, rejects),
+        () -> read(rows, distributor, state, rejects),
         () ->
             state.written()
                 + " lines were written. To go on, add: --from-line "
                 + state.checkpoint().first(),
         commandEnvironment.err());
-    var result = new Result(state.written(), rejects.count(), progress.seconds());
-    ttls.warning(endpoints, keyspace).ifPresent(commandEnvironment.err()::println);
-    return result;
+    return new Result(state.written(), rejects.count(), progress.seconds());
   }
 
   private void read(
-      RowReader rows,
-      long firstLine,
-      RowDistributor distributor,
-      ImportState state,
-      Rejects rejects) {
+      RowReader rows, RowDistributor distributor, ImportState state, Rejects rejects) {
     try {
       for (Optional<Row> next = rows.next();
           next.isPresent() && !state.isStopped();
           next = rows.next()) {
-        if (next.get().line() >= firstLine) {
-          state.checkpoint().readTo(next.get().line());
-          switch (next.get()) {
-            case Row.Malformed(long line, String reason, String content) ->
-                rejects.add(line, reason, content);
-            case Row.Pair pair -> distributor.add(ttls.apply(pair));
-          }
-          state.checkpoint().readTo(rows.resumeLine());
+        state.checkpoint().readTo(next.get().line());
+        switch (next.get()) {
+          case Row.Malformed wrong -> rejects.add(wrong);
+          case Row.Pair pair -> distributor.add(pair);
         }
+        state.checkpoint().readTo(rows.resumeLine());
       }
     } catch (UnreadableFileException wrong) {
       throw new CommandFailedException(ExitCode.FAILED, wrong.getMessage(), wrong.advice());

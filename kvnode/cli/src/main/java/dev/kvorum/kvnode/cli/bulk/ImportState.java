@@ -83,8 +83,10 @@ final class ImportState {
     if (first instanceof CommandFailedException known) {
       boolean addsDoubt = isInDoubt && known.exitCode() != ExitCode.UNKNOWN;
       String advice = known.advice() + (addsDoubt ? "\n" + BatchConnection.MAY_BE_WRITTEN : "");
+      // USAGE would promise that nothing was written.
+      ExitCode code = known.exitCode() == ExitCode.USAGE ? ExitCode.FAILED : known.exitCode();
       throw new CommandFailedException(
-          addsDoubt ? ExitCode.UNKNOWN : known.exitCode(),
+          addsDoubt ? ExitCode.UNKNOWN : code,
           known.getMessage(),
           (advice + "\n" + progress).strip());
     }

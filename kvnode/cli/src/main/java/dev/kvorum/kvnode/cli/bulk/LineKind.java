@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.cli.bulk;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.kvorum.kvnode.cli.format.Lifetime;
 import dev.kvorum.kvnode.cli.format.Row;
 import java.io.IOException;
-import java.util.OptionalLong;
 
 /** What the line of a batch does with a row. */
 enum LineKind {
@@ -23,11 +23,8 @@ enum LineKind {
       return;
     }
     pair.value().write(json, "value");
-    OptionalLong millis = pair.ttlMillis();
-    if (millis.isPresent() && millis.getAsLong() == 0) {
-      json.writeStringField("ttl", "none");
-    } else if (millis.isPresent()) {
-      json.writeNumberField("ttlMs", millis.getAsLong()); // as a file of rejects may have it
+    if (pair.lifetime() instanceof Lifetime.For) { // ImportBatch adds what is left of a fixed end
+      pair.lifetime().write(json);
     }
   }
 }

@@ -6,6 +6,6 @@ interface LineListener {
   /** Throws to end the run. */
   void ended(ImportBatch batch, int index, LineAnswer answer);
 
-  /** What a message calls the line of this number. */
-  String name(long line);
+  /** What a message calls a line of a batch. */
+  String name(ImportBatch batch, int index);
 }

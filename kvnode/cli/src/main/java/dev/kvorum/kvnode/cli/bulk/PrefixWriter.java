@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.cli.bulk;
 
 import dev.kvorum.client.http.WriteOutcome;
 import dev.kvorum.kvnode.cli.format.Content;
+import dev.kvorum.kvnode.cli.format.Lifetime;
 import dev.kvorum.kvnode.cli.format.Row;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -12,7 +13,6 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -68,7 +68,7 @@ final class PrefixWriter implements LineListener {
                   ++sent,
                   new Content.Binary(row.key()),
                   new Content.Binary(row.value()),
-                  keyspace.isLeaderless() ? OptionalLong.empty() : OptionalLong.of(ttlMillis)));
+                  keyspace.isLeaderless() ? new Lifetime.Unstated() : new Lifetime.For(ttlMillis)));
         } else {
           expired++;
         }
@@ -100,7 +100,7 @@ final class PrefixWriter implements LineListener {
   }
 
   @Override
-  public String name(long line) {
+  public String name(ImportBatch batch, int index) {
     return "a key";
   }
 }

@@ -6,7 +6,9 @@ import dev.kvorum.kvnode.cli.format.Quoting;
 import dev.kvorum.kvnode.cli.format.ReadOptions;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import java.nio.charset.Charset;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Option;
 
 /** The options that say how a file is to be read. */
@@ -55,6 +57,14 @@ final class ReadParameters {
       description = "Name or number of the column with the value. Default: value.")
   private Optional<String> valueColumn = Optional.empty();
 
+  @Option(
+      names = "--ignore",
+      paramLabel = "FIELD",
+      split = ",",
+      description =
+          "Leave out these members or columns, even if they speak of an expiry or an encoding.")
+  private Set<String> ignoredFields = new HashSet<>();
+
   ReadOptions options() {
     try {
       return new ReadOptions(
@@ -64,7 +74,8 @@ final class ReadParameters {
           quoting.map(isOn -> isOn ? Quoting.ON : Quoting.OFF),
           header.map(HeaderChoice::parse).orElse(new HeaderChoice.Find()),
           keyColumn,
-          valueColumn);
+          valueColumn,
+          ignoredFields);
     } catch (IllegalArgumentException wrong) {
       throw CommandFailedException.usage(String.valueOf(wrong.getMessage()), "");
     }

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.bulk;
 
 import dev.kvorum.client.http.WriteOutcome;
+import dev.kvorum.kvnode.cli.format.Row;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.FileFailures;
@@ -61,33 +62,31 @@ final class Rejects implements LineListener, Closeable {
   @Override
   public void ended(ImportBatch batch, int index, LineAnswer answer) {
     if (answer.outcome() != WriteOutcome.WRITTEN) {
-      add(batch.number(index), answer.reason(), batch.text(index));
+      add(batch.refused(index, answer.reason()));
     }
   }
 
   @Override
-  public String name(long line) {
-    return "line " + line;
+  public String name(ImportBatch batch, int index) {
+    return Row.place(batch.number(index), Optional.of(batch.key(index)));
   }
 
   synchronized long count() {
     return count;
   }
 
-  /**
-   * @param content what the line has, as a JSON object
-   */
-  synchronized void add(long line, String reason, String content) {
+  synchronized void add(Row.Malformed row) {
     if (out.isEmpty()) {
       throw new CommandFailedException(
           ExitCode.FAILED,
-          name(line) + " was refused: " + reason,
+          row.place() + " was refused: " + row.reason(),
           file.isPresent()
               ? "--rejects names the file that is imported. Name another one."
               : "With --rejects FILE such lines are collected there, and the others are written.");
     }
-    String reject = new JsonLine().number("line", Optional.of(line)).text("reason", reason).end();
-    String members = content.substring(1);
+    String reject =
+        new JsonLine().number("line", Optional.of(row.line())).text("reason", row.reason()).end();
+    String members = row.content().substring(1);
     String whole =
         members.equals("}") ? reject : reject.substring(0, reject.length() - 1) + "," + members;
     try {

@@ -6,8 +6,9 @@ import dev.kvorum.client.Kvorum;
 import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.kvnode.cli.admin.AdminTarget;
 import dev.kvorum.kvnode.cli.backup.SnapshotRows;
+import dev.kvorum.kvnode.cli.format.CopiedRow;
+import dev.kvorum.kvnode.cli.format.ExportWriter;
 import dev.kvorum.kvnode.cli.format.FileFormat;
-import dev.kvorum.kvnode.cli.format.RowWriter;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ConsistencyOption;
@@ -44,10 +45,10 @@ import picocli.CommandLine.Option;
       "  kv export --format csv | gzip >all.csv.gz",
       "  kv export --snapshot -o all.ndjson",
       "",
-      "CSV and TSV have the columns key, value, key64 and value64. A key or value that isn't text",
-      "is base64 in its second column, and so is one with control characters. The file gets its",
-      "name when it is complete. Each page is read as --consistency says; all pages together are no",
-      "snapshot of one moment. Only NDJSON has the TTLs of keys.",
+      "Each row says when its key expires. CSV and TSV have the columns key, value, key64, value64,",
+      "expiresAt, ttlMs and export. A key or value is base64 in its second column if it isn't text,",
+      "has control characters, or looks like a formula. The file gets its name when it is complete.",
+      "Each page is read as --consistency says; all pages together are no snapshot of one moment.",
       "",
       "With --snapshot all rows are of one moment, however many there are. They are read from admin",
       "ports as a backup is, which needs the admin level all."
@@ -178,14 +179,14 @@ public final class Export implements Callable<Integer> {
 
   private long write(RangeReader<Entry> pages, OutputStream out) throws IOException {
     RowProgress progress = progress();
-    try (RowWriter writer = RowWriter.open(format.orElseGet(this::formatOfName), out)) {
+    try (var writer = new ExportWriter(format.orElseGet(this::formatOfName), out)) {
       while (pages.hasNext() && !commandEnvironment.out().checkError()) {
         for (Entry entry : pages.next()) {
-          writer.write(entry);
+          writer.write(CopiedRow.of(entry, pages.readAtMillis()));
           progress.add(1);
         }
       }
-      warnOfTtls(writer.ttlsLeftOut());
+      complete(writer);
     }
     pages
         .cursor()
@@ -196,16 +197,16 @@ public final class Export implements Callable<Integer> {
   private long write(SnapshotRows snapshot, long limit, OutputStream out) throws IOException {
     RowProgress progress = progress();
     long rows = 0;
-    try (RowWriter writer = RowWriter.open(format.orElseGet(this::formatOfName), out)) {
+    try (var writer = new ExportWriter(format.orElseGet(this::formatOfName), out)) {
       for (; rows < limit && !isOutputClosed(rows); rows++) {
-        Optional<SnapshotRows.Row> row = snapshot.next();
+        Optional<CopiedRow> row = snapshot.next();
         if (row.isEmpty()) {
           break;
         }
-        writer.write(row.get().entry(), row.get().ttl());
+        writer.write(row.get());
         progress.add(1);
       }
-      warnOfTtls(writer.ttlsLeftOut());
+      complete(writer);
     }
     return rows;
   }
@@ -223,13 +224,10 @@ public final class Export implements Callable<Integer> {
     return rows % 1000 == 0 && commandEnvironment.out().checkError();
   }
 
-  private void warnOfTtls(long leftOut) {
-    if (leftOut > 0) {
-      commandEnvironment
-          .err()
-          .printf(
-              "A table has no column for TTLs, and %d of these keys expire. NDJSON keeps TTLs.%n",
-              leftOut);
+  /** Output that has failed once lacks rows, even if it takes the last one. */
+  private void complete(ExportWriter writer) throws IOException {
+    if (!commandEnvironment.out().checkError()) {
+      writer.complete();
     }
   }
 

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.cli.format;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -15,13 +16,18 @@ record Cells(long line, List<String> cells) {
     return column >= 0 && column < cells.size() ? cells.get(column) : "";
   }
 
-  /** A rejected row, with each cell under a name such as {@code column1}. */
-  Row.Malformed malformed(String reason) {
+  /**
+   * A rejected row, with each cell under a name such as {@code column1}.
+   *
+   * @param fields follow under their own names, so that an import of the rejects honours them
+   */
+  Row.Malformed malformed(Optional<Content> key, String reason, List<JsonMember> fields) {
     List<JsonMember> named = new ArrayList<>();
     for (String cell : cells) {
       named.add(JsonMember.string("column" + (named.size() + 1), cell));
     }
-    return new JsonRow(line, named).malformed(reason);
+    named.addAll(fields);
+    return new JsonRow(line, named).malformed(key, reason);
   }
 
   /** Whether it repeats a header, as in joined files, which may each have a byte order mark. */

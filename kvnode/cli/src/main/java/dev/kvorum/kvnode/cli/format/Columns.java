@@ -1,15 +1,20 @@
 package dev.kvorum.kvnode.cli.format;
 
-import java.util.OptionalLong;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Which columns of a table have the key and the value.
  *
  * @param width how many columns there are; cells beyond them are a mistake
+ * @param others the names of the remaining columns of a header, by their index
  */
-record Columns(int width, Column key, Column value) {
+record Columns(int width, Column key, Column value, Map<Integer, String> others) {
 
-  static final Columns FIRST_TWO = new Columns(2, Column.ofText(0), Column.ofText(1));
+  static final Columns FIRST_TWO = new Columns(2, Column.ofText(0), Column.ofText(1), Map.of());
 
   /**
    * Where a key or a value is; {@link #NONE} where there is no such column.
@@ -42,19 +47,63 @@ record Columns(int width, Column key, Column value) {
 
     Content in(Cells row) {
       String binary = row.cell(base64);
-      return binary.isEmpty() ? new Content.Text(row.cell(text)) : Content.Binary.ofBase64(binary);
+      return binary.isEmpty()
+          ? new Content.Text(row.cell(text))
+          : Content.Binary.ofBase64(binary.startsWith("'") ? binary.substring(1) : binary);
     }
   }
 
-  Row row(Cells cells) {
+  /** The same columns, with the names that this header gives to the others. */
+  Columns named(Cells header) {
+    Map<Integer, String> names = new TreeMap<>();
+    for (int index = 0; index < header.width(); index++) {
+      if (!key.has(index) && !value.has(index)) {
+        String name = header.cell(index).replace('\u00a0', ' ').strip();
+        names.put(
+            index,
+            OtherFields.KNOWN.stream().filter(name::equalsIgnoreCase).findAny().orElse(name));
+      }
+    }
+    return new Columns(width, key, value, names);
+  }
+
+  /** The cells of the other columns that aren't empty. */
+  List<JsonMember> fields(Cells cells) {
+    List<JsonMember> fields = new ArrayList<>();
+    others.forEach(
+        (index, name) -> {
+          if (!cells.cell(index).isEmpty()) {
+            fields.add(JsonMember.string(name, cells.cell(index)));
+          }
+        });
+    return fields;
+  }
+
+  Row row(Cells cells, List<JsonMember> fields, OtherFields otherFields) {
     try {
-      return pair(cells);
+      checkShape(cells);
+      // Only an export has a column for keys that aren't text.
+      Lifetime unsaid =
+          key.base64() == Column.NONE ? new Lifetime.Unstated() : new Lifetime.Unrecorded();
+      return Row.of(
+          cells.line(), key.in(cells), value.in(cells), otherFields.lifetime(fields, unsaid));
     } catch (IllegalArgumentException wrong) {
-      return cells.malformed(String.valueOf(wrong.getMessage()));
+      return cells.malformed(
+          shownKey(cells),
+          String.valueOf(wrong.getMessage()),
+          fields.stream().filter(otherFields::matters).toList());
     }
   }
 
-  private Row.Pair pair(Cells cells) {
+  private Optional<Content> shownKey(Cells cells) {
+    try {
+      return Optional.of(key.in(cells));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  private void checkShape(Cells cells) {
     if (cells.width() > width) {
       throw new IllegalArgumentException(
           "it has "
@@ -70,6 +119,5 @@ record Columns(int width, Column key, Column value) {
     if (key.isTwiceIn(cells) || value.isTwiceIn(cells)) {
       throw new IllegalArgumentException("it has both text and base64; leave one empty");
     }
-    return Row.of(cells.line(), key.in(cells), value.in(cells), OptionalLong.empty());
   }
 }

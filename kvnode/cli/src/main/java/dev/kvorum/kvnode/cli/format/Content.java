@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.format;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.kvorum.kvnode.text.PrintableText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -19,7 +20,14 @@ public sealed interface Content {
   /** Ends the name of what is in base64. */
   String BASE64 = "64";
 
+  int SHOWN_CHARS_MAX = 60;
+
   byte[] bytes();
+
+  /** Its beginning, for a message. */
+  default String shown() {
+    return PrintableText.of(new String(bytes(), StandardCharsets.UTF_8), SHOWN_CHARS_MAX);
+  }
 
   boolean isEmpty();
 

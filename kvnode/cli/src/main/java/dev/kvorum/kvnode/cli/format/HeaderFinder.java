@@ -3,7 +3,9 @@ package dev.kvorum.kvnode.cli.format;
 import dev.kvorum.kvnode.cli.format.Columns.Column;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -68,7 +70,8 @@ final class HeaderFinder {
   }
 
   private Layout.Table table(Dialect dialect, Cells header) throws UnreadableFileException {
-    Columns columns = byName(header).or(() -> byNumber(header)).orElseThrow(() -> unnamed(header));
+    Columns columns =
+        byName(header).or(() -> byNumber(header)).orElseThrow(() -> unnamed(header)).named(header);
     return new Layout.Table(
         dialect.separator(),
         blanks(header),
@@ -78,7 +81,8 @@ final class HeaderFinder {
         "header in line " + header.line() + ": " + roles(header, columns),
         Optional.of(header),
         header.line() + 1,
-        columns);
+        columns,
+        options.ignoredFields());
   }
 
   private boolean isGuessed(Dialect dialect) {
@@ -94,14 +98,17 @@ final class HeaderFinder {
     return afterEach && !header.cell(0).startsWith(" ") ? Blanks.TRIMMED : Blanks.KEPT;
   }
 
-  private static String roles(Cells header, Columns columns) {
+  private String roles(Cells header, Columns columns) {
+    var otherFields = new OtherFields(options.ignoredFields());
     return IntStream.range(0, header.width())
         .mapToObj(
             index -> {
-              String name = "'" + header.cell(index) + "'";
-              return columns.key().has(index)
-                  ? name + " is the key"
-                  : columns.value().has(index) ? name + " is the value" : name + " is left out";
+              String other = columns.others().get(index);
+              String role =
+                  other == null
+                      ? columns.key().has(index) ? "is the key" : "is the value"
+                      : otherFields.reads(other) ? "is read" : "is left out";
+              return "'" + header.cell(index) + "' " + role;
             })
         .collect(Collectors.joining(", "));
   }
@@ -154,7 +161,8 @@ final class HeaderFinder {
             + (columns.value().text() + 1),
         Optional.empty(),
         first.line(),
-        columns);
+        columns,
+        Set.of());
   }
 
   private static UnreadableFileException unnamed(Cells row) {
@@ -193,7 +201,7 @@ final class HeaderFinder {
     Column key = named(header, options.keyColumn(), "key");
     Column value = named(header, options.valueColumn(), "value");
     return key.isKnown() && value.isKnown()
-        ? Optional.of(new Columns(header.width(), key, value))
+        ? Optional.of(new Columns(header.width(), key, value, Map.of()))
         : Optional.empty();
   }
 
@@ -228,7 +236,8 @@ final class HeaderFinder {
             new Columns(
                 Math.max(row.width(), 1 + Math.max(key, value)),
                 Column.ofText(key),
-                Column.ofText(value)));
+                Column.ofText(value),
+                Map.of()));
   }
 
   private static int number(String column) {

@@ -20,8 +20,8 @@ final class IgnoredMembers {
     }
   }
 
-  boolean contains(String name) {
-    return names.contains(name);
+  boolean isEmpty() {
+    return names.isEmpty();
   }
 
   Optional<String> warning() {

@@ -4,10 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /** A file with keys and values, whose encoding and layout were found. */
 public final class InputFile {
@@ -16,50 +13,47 @@ public final class InputFile {
   private static final int SAMPLE_BYTES = 4 << 20;
 
   private final Opening opening;
-  private final OptionalLong size;
+  private final boolean isBlank;
   private final TextEncoding encoding;
   private final Layout layout;
 
+  /** Gives the bytes of a file from the first one on. */
   @FunctionalInterface
-  private interface Opening {
+  public interface Opening {
     InputStream open() throws IOException;
   }
 
-  private InputFile(Opening opening, OptionalLong size, TextEncoding encoding, Layout layout) {
+  private InputFile(Opening opening, Sample sample, ReadOptions options) throws IOException {
     this.opening = opening;
-    this.size = size;
-    this.encoding = encoding;
-    this.layout = layout;
+    isBlank = sample.isBlank();
+    encoding = sample.encoding();
+    layout = new LayoutFinder(options).find(sample);
   }
 
   /** A file that can be read again. */
-  public static InputFile of(Path file, ReadOptions options) throws IOException {
-    byte[] sample;
-    try (InputStream beginning = Files.newInputStream(file)) {
-      sample = beginning.readNBytes(SAMPLE_BYTES);
+  public static InputFile of(Opening file, ReadOptions options) throws IOException {
+    try (InputStream beginning = file.open()) {
+      return new InputFile(file, sample(beginning, Optional.of(file), options), options);
     }
-    TextEncoding encoding = TextEncoding.of(sample, options.encoding());
-    long size = Files.size(file);
-    Layout layout =
-        new LayoutFinder(options)
-            .find(new Sample(sample, sample.length == size, encoding, Optional.of(file)));
-    return new InputFile(() -> Files.newInputStream(file), OptionalLong.of(size), encoding, layout);
   }
 
   /** A stream that can be read once. */
   public static InputFile of(InputStream stream, ReadOptions options) throws IOException {
-    byte[] sample = stream.readNBytes(SAMPLE_BYTES);
-    boolean whole = sample.length < SAMPLE_BYTES;
-    TextEncoding encoding = TextEncoding.of(sample, options.encoding());
-    Layout layout =
-        new LayoutFinder(options).find(new Sample(sample, whole, encoding, Optional.empty()));
-    InputStream all = new SequenceInputStream(new ByteArrayInputStream(sample), stream);
-    return new InputFile(() -> all, OptionalLong.empty(), encoding, layout);
+    Sample sample = sample(stream, Optional.empty(), options);
+    InputStream all = new SequenceInputStream(new ByteArrayInputStream(sample.bytes()), stream);
+    return new InputFile(() -> all, sample, options);
   }
 
-  /** Its length in bytes, where it is known; then it can be read again. */
-  public OptionalLong size() {
-    return size;
+  private static Sample sample(InputStream in, Optional<Opening> file, ReadOptions options)
+      throws IOException {
+    byte[] bytes = in.readNBytes(SAMPLE_BYTES);
+    return new Sample(
+        bytes, bytes.length < SAMPLE_BYTES, TextEncoding.of(bytes, options.encoding()), file);
+  }
+
+  /** Whether it has nothing but white space, as the file that a failed dump has left. */
+  public boolean isBlank() {
+    return isBlank;
   }
 
   /** The detected encoding and layout, as text for the user. */

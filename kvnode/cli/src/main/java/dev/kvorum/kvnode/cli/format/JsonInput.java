@@ -115,13 +115,24 @@ final class JsonInput implements Closeable {
       }
       boolean fits = chars < KEPT_CHARS_MAX && members.size() < KEPT_MEMBERS_MAX;
       if (fits || needed.contains(name) && !hasTwice(members, name)) {
-        members.add(member());
+        members.add(memberOfRow(members));
         chars += name.length() + members.getLast().text().length();
       } else {
         checked(parser::skipChildren);
       }
     }
     return new JsonRow(objectLine, members);
+  }
+
+  private JsonMember memberOfRow(List<JsonMember> earlier) throws IOException {
+    try {
+      return member();
+    } catch (UnreadableFileException wrong) {
+      Optional<Content> key = new JsonRow(objectLine, earlier).key("key");
+      throw key.isEmpty()
+          ? wrong
+          : new UnreadableFileException(wrong, "The row has the key '" + key.get().shown() + "'.");
+    }
   }
 
   /** Whether an array has just begun, whose objects {@link #nextObject} would enter. */

@@ -18,7 +18,7 @@ import java.util.List;
  */
 record JsonMember(String name, JsonToken type, String text) {
 
-  private static final JsonFactory JSON = new JsonFactory();
+  static final JsonFactory JSON = new JsonFactory();
 
   static JsonMember string(String name, String text) {
     return new JsonMember(name, JsonToken.VALUE_STRING, text);

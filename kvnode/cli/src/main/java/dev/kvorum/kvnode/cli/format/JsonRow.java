@@ -27,11 +27,31 @@ record JsonRow(long line, List<JsonMember> members) {
     return members.stream().map(JsonMember::name).toList();
   }
 
-  /** A row from a file of rejects loses its old line and reason, as it gets new ones. */
-  Row.Malformed malformed(String reason) {
+  /** The key as far as it can be made out, for a message. */
+  Optional<Content> key(String name) {
+    try {
+      return member(name + Content.BASE64)
+          .<Content>map(base64 -> Content.Binary.ofBase64(base64.text()))
+          .or(() -> member(name).map(text -> new Content.Text(text.text())));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * A row from a file of rejects loses its old line and reason, as it gets new ones. It also loses
+   * the mark of an export's first row, with which the rejects would look incomplete.
+   */
+  Row.Malformed malformed(Optional<Content> key, String reason) {
     List<String> names = names();
     int first = names.indexOf("line") == 0 && names.indexOf("reason") == 1 ? 2 : 0;
-    return new Row.Malformed(
-        line, reason, JsonMember.toJson(members.subList(first, members.size())));
+    List<JsonMember> kept =
+        members.stream()
+            .skip(first)
+            .filter(
+                member ->
+                    !member.equals(JsonMember.string(ExportMark.FIELD, ExportMark.BEGIN.text())))
+            .toList();
+    return new Row.Malformed(line, key, reason, JsonMember.toJson(kept));
   }
 }

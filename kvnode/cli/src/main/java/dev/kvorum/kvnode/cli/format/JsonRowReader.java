@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.cli.format;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,10 +16,11 @@ final class JsonRowReader implements RowReader {
   private final RowDecoder decoder;
   private final FormatOrigin origin;
   private final IgnoredMembers ignored = new IgnoredMembers();
+  private final ExportMark.Balance marks = new ExportMark.Balance();
   private long objects;
-  private long expired;
   private boolean hasMalformed;
   private boolean hasEvents;
+  private boolean endsWithCursor;
 
   JsonRowReader(Reader text, RowDecoder decoder, FormatOrigin origin) throws IOException {
     this.input = new JsonInput(text);
@@ -35,21 +35,41 @@ final class JsonRowReader implements RowReader {
       objects++;
       ignored.add(object, decoder.names());
       hasEvents |= PrintedEvents.isEvent(object);
-      if (!isCursor(object)) {
-        Optional<Row> row = decoder.decode(object);
-        if (row.isPresent()) {
-          hasMalformed |= row.get() instanceof Row.Malformed;
-          return row;
+      Optional<JsonMember> mark = object.member(ExportMark.FIELD);
+      mark.ifPresent(member -> marks.add(member.text()));
+      endsWithCursor = object.has("cursor") && !decoder.hasKeyOrValue(object);
+      boolean isOnlyMark = mark.isPresent() && object.members().size() == 1;
+      if (!endsWithCursor && !isOnlyMark) {
+        if (origin == FormatOrigin.DETECTED && !ignored.isEmpty()) {
+          refuseIfOfAnotherStore(object);
         }
-        expired++;
+        Row row = decoder.decode(object);
+        hasMalformed |= row instanceof Row.Malformed;
+        return Optional.of(row);
       }
     }
     return Optional.empty();
   }
 
-  /** Whether it is the last line of a page. */
-  private boolean isCursor(JsonRow object) {
-    return object.has("cursor") && Collections.disjoint(decoder.names(), object.names());
+  /** Otherwise the base64 of a dump that somebody has edited would be stored as the value. */
+  private static void refuseIfOfAnotherStore(JsonRow object) throws UnreadableFileException {
+    for (SourceStore store : SourceStore.values()) {
+      if (store.mayHaveWritten(object)) {
+        throw new UnreadableFileException(
+            object.line(),
+            "it resembles the JSON of %s, but not all rows have exactly that form"
+                .formatted(store.title()),
+            "Say what it is: --format %s decodes its base64, and --format ndjson keeps it."
+                .formatted(store.format()));
+      }
+    }
+  }
+
+  @Override
+  public Optional<String> gap() {
+    return endsWithCursor
+        ? Optional.of("it ends with a cursor, so the range has more keys")
+        : marks.gap();
   }
 
   @Override
@@ -61,28 +81,15 @@ final class JsonRowReader implements RowReader {
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
     ignored.warning().ifPresent(warnings::add);
-    if (expired > 0) {
-      warnings.add(expired + " keys are left out: their " + RowDecoder.EXPIRES_AT + " has passed");
-    }
     if (hasEvents) {
       warnings.add("these are events of kv watch. " + PrintedEvents.ADVICE);
-    } else if (origin == FormatOrigin.DETECTED) {
-      otherFormat().ifPresent(warnings::add);
+    } else if (origin == FormatOrigin.DETECTED
+        && objects == 1
+        && hasMalformed
+        && !ignored.isEmpty()) {
+      warnings.add("if each member of this object is a key, add --format object");
     }
     return warnings;
-  }
-
-  private Optional<String> otherFormat() {
-    for (SourceStore store : SourceStore.values()) {
-      if (store.typicalMembers().stream().anyMatch(ignored::contains)) {
-        return Optional.of(
-            "it resembles the JSON of %s, but no base64 is decoded. --format %s decodes it"
-                .formatted(store.title(), store.format()));
-      }
-    }
-    return objects == 1 && hasMalformed && ignored.warning().isPresent()
-        ? Optional.of("if each member of this object is a key, add --format object")
-        : Optional.empty();
   }
 
   @Override

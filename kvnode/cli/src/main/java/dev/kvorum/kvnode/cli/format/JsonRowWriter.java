@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Writes rows and changes byte for byte as nodes send them. */
+/** Writes rows and changes as nodes send them. A row also says when its key expires. */
 public final class JsonRowWriter implements RowWriter {
 
   private final JsonLines lines = new JsonLines();
@@ -22,10 +22,25 @@ public final class JsonRowWriter implements RowWriter {
     json = lines.open(out);
   }
 
+  public void write(CopiedRow row) throws IOException {
+    write(row, Optional.empty());
+  }
+
   @Override
-  public void write(Entry entry, Optional<Duration> ttl) throws IOException {
+  public void write(CopiedRow row, Optional<ExportMark> mark) throws IOException {
     json.writeStartObject();
-    members(entry, ttl);
+    members(row.entry(), Optional.empty());
+    row.lifetime().write(json);
+    if (mark.isPresent()) {
+      json.writeStringField(ExportMark.FIELD, mark.get().text());
+    }
+    end();
+  }
+
+  @Override
+  public void writeEmptyExport() throws IOException {
+    json.writeStartObject();
+    json.writeStringField(ExportMark.FIELD, ExportMark.WHOLE.text());
     end();
   }
 

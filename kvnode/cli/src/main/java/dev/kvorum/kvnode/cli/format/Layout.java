@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.format;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.Optional;
+import java.util.Set;
 
 /** Where in a text the keys and values are. */
 sealed interface Layout {
@@ -27,11 +28,11 @@ sealed interface Layout {
   }
 
   /** The JSON of another store. */
-  record Source(SourceStore store, FormatOrigin origin) implements Layout {
+  record Source(SourceStore store, FormatOrigin origin, RowDecoder decoder) implements Layout {
 
     @Override
     public RowReader open(Reader text) throws IOException {
-      return new SourceRowReader(text, store, origin);
+      return new SourceRowReader(text, store, origin, decoder);
     }
 
     @Override
@@ -96,7 +97,8 @@ sealed interface Layout {
       String header,
       Optional<Cells> names,
       long dataFrom,
-      Columns columns)
+      Columns columns,
+      Set<String> ignoredFields)
       implements Layout {
 
     @Override

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -61,8 +62,8 @@ final class LayoutFinder {
       case NDJSON -> objects(FormatOrigin.GIVEN);
       case TSV -> table(sample, List.of(options.separator().orElse('\t')));
       case CSV -> table(sample, separators(sample.beginning()));
-      case CONSUL -> new Layout.Source(SourceStore.CONSUL, FormatOrigin.GIVEN);
-      case ETCD -> new Layout.Source(SourceStore.ETCD, FormatOrigin.GIVEN);
+      case CONSUL -> source(SourceStore.CONSUL, FormatOrigin.GIVEN);
+      case ETCD -> source(SourceStore.ETCD, FormatOrigin.GIVEN);
       case OBJECT -> new Layout.PlainObject();
       case SCAN -> new Layout.ScanText();
     };
@@ -72,7 +73,7 @@ final class LayoutFinder {
     if (!options.namesColumns()) {
       for (SourceStore store : SourceStore.values()) {
         if (SourceRowReader.recognises(sample, store)) {
-          return new Layout.Source(store, FormatOrigin.DETECTED);
+          return source(store, FormatOrigin.DETECTED);
         }
       }
       if (PlainObjectReader.recognises(sample)) {
@@ -83,9 +84,11 @@ final class LayoutFinder {
   }
 
   private Layout objects(FormatOrigin origin) {
-    return new Layout.Objects(
-        new RowDecoder(options.keyColumn().orElse("key"), options.valueColumn().orElse("value")),
-        origin);
+    return new Layout.Objects(new RowDecoder(options), origin);
+  }
+
+  private Layout source(SourceStore store, FormatOrigin origin) {
+    return new Layout.Source(store, origin, new RowDecoder(options));
   }
 
   private Layout detectText(Sample sample) throws IOException {
@@ -160,7 +163,8 @@ final class LayoutFinder {
           "no rows",
           Optional.empty(),
           1,
-          Columns.FIRST_TWO);
+          Columns.FIRST_TWO,
+          Set.of());
     }
     Candidate chosen = choose(candidates);
     if (chosen.widest() < 2 && failure.isPresent()) {

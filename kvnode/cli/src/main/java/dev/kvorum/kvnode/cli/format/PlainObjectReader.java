@@ -13,6 +13,7 @@ final class PlainObjectReader implements RowReader {
   /** An object with one of these is a row, perhaps with a mistake. */
   private static final Set<String> ROW_MEMBERS = Set.of("key", "key64", "value", "value64");
 
+  private final RowDecoder decoder = new RowDecoder(ReadOptions.NONE);
   private final JsonInput input;
   private boolean inObject;
   private long line = 1;
@@ -38,6 +39,7 @@ final class PlainObjectReader implements RowReader {
         }
         hasKeys |=
             !member.name().equals("cursor")
+                && !member.name().equals(ExportMark.FIELD)
                 && !PrintedEvents.isEvent(new JsonRow(input.line(), List.of(member)));
       }
       return hasKeys && !input.nextObject();
@@ -60,8 +62,8 @@ final class PlainObjectReader implements RowReader {
         member.type().isNumeric() || member.type().isBoolean()
             ? JsonMember.string("value", member.text())
             : member.renamed("value");
-    return RowDecoder.STANDARD.decode(
-        new JsonRow(line, List.of(JsonMember.string("key", member.name()), value)));
+    return Optional.of(
+        decoder.decode(new JsonRow(line, List.of(JsonMember.string("key", member.name()), value))));
   }
 
   @Override

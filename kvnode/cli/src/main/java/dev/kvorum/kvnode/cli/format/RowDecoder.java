@@ -1,43 +1,34 @@
 package dev.kvorum.kvnode.cli.format;
 
 import dev.kvorum.client.http.Surrogates;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 
-/** Takes key, value and TTL from an object like {@code {"key":"a","value":"x","ttlMs":5000}}. */
+/**
+ * Takes key, value and lifetime from an object like {@code {"key":"a","value":"x","ttlMs":5000}}.
+ */
 final class RowDecoder {
 
-  /** The end of a key's life by the wall clock, as backups have it. */
-  static final String EXPIRES_AT = "expiresAtMillis";
-
-  /** How long the key is to live, as exports have it. */
-  private static final String TTL_MS = "ttlMs";
-
-  /** The rejects of an import with {@code --ttl none} have it. */
-  private static final JsonMember FOR_EVER = JsonMember.string("ttl", "none");
-
   /** Members of batches that change what a line does: leaving them out would do something else. */
-  private static final Set<String> UNSUPPORTED = Set.of("op", "ifMatch", "ifNoneMatch", "ttl");
-
-  static final RowDecoder STANDARD = new RowDecoder("key", "value");
+  private static final Set<String> UNSUPPORTED = Set.of("op", "ifMatch", "ifNoneMatch");
 
   private final String key;
   private final String value;
+  private final OtherFields otherFields;
+  private final Set<String> contentNames = new HashSet<>();
   private final Set<String> names = new HashSet<>(UNSUPPORTED);
 
-  /**
-   * @param key name of the member with the key
-   */
-  RowDecoder(String key, String value) {
-    this.key = key;
-    this.value = value;
-    names.addAll(
-        List.of(key, key + Content.BASE64, value, value + Content.BASE64, TTL_MS, EXPIRES_AT));
+  RowDecoder(ReadOptions options) {
+    key = options.keyColumn().orElse("key");
+    value = options.valueColumn().orElse("value");
+    otherFields = new OtherFields(options.ignoredFields());
+    contentNames.addAll(List.of(key, key + Content.BASE64, value, value + Content.BASE64));
+    names.addAll(contentNames);
+    names.addAll(OtherFields.KNOWN);
   }
 
   /** The members that it reads or refuses. */
@@ -45,37 +36,38 @@ final class RowDecoder {
     return names;
   }
 
-  /** Empty if the key has expired. */
-  Optional<Row> decode(JsonRow row) {
-    try {
-      Map<String, JsonMember> members = byName(row);
-      Content keyContent = content(members, key);
-      Content valueContent = content(members, value);
-      OptionalLong ttl = ttlMillis(members);
-      if (ttl.isPresent() && ttl.getAsLong() <= 0) {
-        return Optional.empty();
-      }
-      boolean forEver = ttl.isEmpty() && members.containsKey(FOR_EVER.name());
-      return Optional.of(
-          Row.of(row.line(), keyContent, valueContent, forEver ? OptionalLong.of(0) : ttl));
-    } catch (IllegalArgumentException wrong) {
-      return Optional.of(row.malformed(String.valueOf(wrong.getMessage())));
-    }
+  boolean hasKeyOrValue(JsonRow row) {
+    return row.members().stream().anyMatch(member -> contentNames.contains(member.name()));
   }
 
-  private Map<String, JsonMember> byName(JsonRow row) {
-    Map<String, JsonMember> members = new HashMap<>();
-    for (JsonMember member : row.members()) {
-      String name = member.name();
-      if (UNSUPPORTED.contains(name) && (!member.equals(FOR_EVER) || row.has(TTL_MS))) {
-        throw new IllegalArgumentException(
-            "'" + name + "' can't be imported, only keys, values and ttlMs");
+  Row decode(JsonRow row) {
+    try {
+      Map<String, JsonMember> members = new HashMap<>();
+      List<JsonMember> others = new ArrayList<>();
+      for (JsonMember member : row.members()) {
+        String name = member.name();
+        if (contentNames.contains(name)) {
+          if (members.put(name, member) != null) {
+            throw new IllegalArgumentException("'" + name + "' is given twice");
+          }
+        } else if (UNSUPPORTED.contains(name) && !otherFields.isIgnored(name)) {
+          throw new IllegalArgumentException(
+              "'" + name + "' can't be imported, only keys, values and their expiry");
+        } else {
+          others.add(member);
+        }
       }
-      if (names.contains(name) && members.put(name, member) != null) {
-        throw new IllegalArgumentException("'" + name + "' is given twice");
-      }
+      Content keyContent = content(members, key);
+      // People type keys as text. Base64 comes from a program that has copied them.
+      Lifetime unsaid =
+          keyContent instanceof Content.Binary
+              ? new Lifetime.Unrecorded()
+              : new Lifetime.Unstated();
+      return Row.of(
+          row.line(), keyContent, content(members, value), otherFields.lifetime(others, unsaid));
+    } catch (IllegalArgumentException wrong) {
+      return row.malformed(row.key(key), String.valueOf(wrong.getMessage()));
     }
-    return members;
   }
 
   private static Content content(Map<String, JsonMember> members, String name) {
@@ -102,26 +94,5 @@ final class RowDecoder {
           "'" + member.name() + "' is no string; write it in quotes");
     }
     return member.text();
-  }
-
-  /** The time that the key has left: 0 or less if it has expired. */
-  private OptionalLong ttlMillis(Map<String, JsonMember> members) {
-    JsonMember ttl = members.get(TTL_MS);
-    if (ttl != null) {
-      if (!ttl.digits().matches("[1-9][0-9]{0,11}")) {
-        throw new IllegalArgumentException(
-            "'ttlMs' is no number of milliseconds from 1 to 999999999999");
-      }
-      return OptionalLong.of(Long.parseLong(ttl.digits()));
-    }
-    JsonMember end = members.get(EXPIRES_AT);
-    boolean isData = key.equals(EXPIRES_AT) || value.equals(EXPIRES_AT);
-    if (end == null || isData || !end.isSet() || end.digits().equals("-1")) {
-      return OptionalLong.empty();
-    }
-    if (!end.digits().matches("[1-9][0-9]{0,12}")) {
-      throw new IllegalArgumentException("'" + EXPIRES_AT + "' is no time in ms since 1970");
-    }
-    return OptionalLong.of(Long.parseLong(end.digits()) - System.currentTimeMillis());
   }
 }

@@ -18,6 +18,11 @@ public interface RowReader extends Closeable {
   /** No unread row begins before this line. A line of JSON may have many rows. */
   long resumeLine();
 
+  /** At the end of the file: how it shows that it is only a part of its source, if it does. */
+  default Optional<String> gap() {
+    return Optional.empty();
+  }
+
   /** What the user should know about the rows so far, such as what was left out. */
   default List<String> warnings() {
     return List.of();

@@ -3,8 +3,6 @@ package dev.kvorum.kvnode.cli.format;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.Reader;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,12 +11,18 @@ import java.util.Optional;
  * The beginning of a file, from which its layout is found.
  *
  * @param whole whether the file has no more
- * @param file empty for a stream, which can be read only once
+ * @param file opens the whole file; empty for a stream, which can be read only once
  */
-record Sample(byte[] bytes, boolean whole, TextEncoding encoding, Optional<Path> file) {
+record Sample(
+    byte[] bytes, boolean whole, TextEncoding encoding, Optional<InputFile.Opening> file) {
 
   private static final int ROWS_MAX = 100;
   private static final int BEGINNING_CHARS = 4 << 10;
+
+  boolean isBlank() {
+    int from = encoding.markBytes();
+    return whole && new String(bytes, from, bytes.length - from, encoding.charset()).isBlank();
+  }
 
   /** The first characters. */
   String beginning() throws IOException {
@@ -50,7 +54,7 @@ record Sample(byte[] bytes, boolean whole, TextEncoding encoding, Optional<Path>
 
   /** All that can be read ahead: a whole file, or the beginning of a stream. */
   Reader allText() throws IOException {
-    return file.isPresent() ? encoding.open(Files.newInputStream(file.get())) : text();
+    return file.isPresent() ? encoding.open(file.get().open()) : text();
   }
 
   private Reader text() throws IOException {

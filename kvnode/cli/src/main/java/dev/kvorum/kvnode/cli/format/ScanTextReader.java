@@ -6,7 +6,6 @@ import java.io.Reader;
 import java.nio.charset.CharacterCodingException;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /** Reads the text that {@code kv scan} prints. */
 final class ScanTextReader implements RowReader {
@@ -60,10 +59,13 @@ final class ScanTextReader implements RowReader {
                   () ->
                       new IllegalArgumentException(
                           "it isn't key, tab and value with the escapes \\\\ \\n \\r \\t \\xNN"));
-      return Row.of(linesRead, pair.key(), pair.value(), OptionalLong.empty());
+      return Row.of(linesRead, pair.key(), pair.value(), new Lifetime.Unrecorded());
     } catch (IllegalArgumentException wrong) {
-      return new Cells(linesRead, List.of(line.split("\t", 2)))
-          .malformed(String.valueOf(wrong.getMessage()));
+      var cells = new Cells(linesRead, List.of(line.split("\t", 2)));
+      return cells.malformed(
+          Optional.of(new Content.Text(cells.cell(0))),
+          String.valueOf(wrong.getMessage()),
+          List.of());
     }
   }
 

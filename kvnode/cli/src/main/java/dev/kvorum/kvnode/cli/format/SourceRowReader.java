@@ -3,9 +3,12 @@ package dev.kvorum.kvnode.cli.format;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads the rows of a {@link SourceStore}: one a line, in arrays, or in etcd's responses, which
@@ -15,30 +18,44 @@ final class SourceRowReader implements RowReader {
 
   private static final Set<String> RESPONSE_MEMBERS = Set.of("header", "more", "count");
 
+  private static final Set<String> READ_MEMBERS =
+      Stream.of(SourceStore.CONTENT, OtherFields.KNOWN, Set.of("Session", "LockIndex"))
+          .flatMap(Collection::stream)
+          .collect(Collectors.toSet());
+
   private final JsonInput input;
   private final SourceStore store;
   private final FormatOrigin origin;
+  private final RowDecoder decoder;
   private final IgnoredMembers ignored = new IgnoredMembers();
 
   /** The members before the {@code kvs} that is being read. */
   private Optional<JsonRow> response = Optional.empty();
 
   private boolean hasResponse;
-  private boolean incomplete;
   private boolean hasValues;
   private long rows;
-  private long leased;
+  private long rowsBeforeResponse;
 
-  SourceRowReader(Reader text, SourceStore store, FormatOrigin origin) throws IOException {
+  /** How many keys etcd's last response has counted and not listed. */
+  private long unlisted;
+
+  private boolean lacksPage;
+
+  SourceRowReader(Reader text, SourceStore store, FormatOrigin origin, RowDecoder decoder)
+      throws IOException {
     this.input = new JsonInput(text);
     this.store = store;
     this.origin = origin;
+    this.decoder = decoder;
   }
 
   /** Whether the text has the exact members of the store, and valid base64. */
   static boolean recognises(Sample sample, SourceStore store) throws IOException {
     boolean hasRows = false;
-    try (var reader = new SourceRowReader(sample.allText(), store, FormatOrigin.DETECTED)) {
+    var decoder = new RowDecoder(ReadOptions.NONE);
+    try (var reader =
+        new SourceRowReader(sample.allText(), store, FormatOrigin.DETECTED, decoder)) {
       for (var next = reader.nextObject(); next.isPresent(); next = reader.nextObject()) {
         if (reader.mistake(next.get()).isPresent()) {
           return false;
@@ -71,11 +88,11 @@ final class SourceRowReader implements RowReader {
         if (!mayBeResponse || !hasRevision(object)) {
           return Optional.of(object);
         }
-        incomplete = isSet(object, "count"); // it has counted keys, and lists none
+        endResponse(object);
       } else if (response.isPresent()) {
         object = restOf(response.get());
         response = Optional.empty();
-        incomplete = object.member("more").filter(more -> more.text().equals("true")).isPresent();
+        endResponse(object);
       } else {
         return Optional.empty();
       }
@@ -84,6 +101,22 @@ final class SourceRowReader implements RowReader {
       }
       hasResponse = true;
     }
+  }
+
+  /** The count of a response is that of all keys from its first one to the end of the range. */
+  private void endResponse(JsonRow whole) {
+    long count =
+        whole
+            .member("count")
+            .map(JsonMember::text)
+            .filter(text -> text.matches("[0-9]{1,18}"))
+            .map(Long::parseLong)
+            .orElse(0L);
+    long listed = rows - rowsBeforeResponse;
+    boolean hasMore = whole.member("more").filter(more -> more.text().equals("true")).isPresent();
+    lacksPage |= count < unlisted;
+    unlisted = hasMore ? Math.max(1, count - listed) : listed == 0 ? count : 0;
+    rowsBeforeResponse = rows;
   }
 
   private JsonRow restOf(JsonRow beginning) throws IOException {
@@ -99,19 +132,14 @@ final class SourceRowReader implements RowReader {
         .isPresent();
   }
 
-  private static boolean isSet(JsonRow object, String name) {
-    return object.member(name).filter(JsonMember::isSet).isPresent();
-  }
-
   private Row decode(JsonRow object) {
     rows++;
-    leased += isSet(object, "lease") || isSet(object, "Session") ? 1 : 0;
     hasValues |= object.has("value") || object.has("Value");
-    ignored.add(object, SourceStore.CONTENT);
+    ignored.add(object, READ_MEMBERS);
     JsonRow row = isUnexpected(object) ? object : store.translate(object);
     return mistake(object)
-        .<Row>map(row::malformed)
-        .orElseGet(() -> RowDecoder.STANDARD.decode(row).orElseThrow());
+        .<Row>map(reason -> row.malformed(row.key("key"), reason))
+        .orElseGet(() -> decoder.decode(row));
   }
 
   /** The format of a stream is found from its beginning, and later rows may differ. */
@@ -135,19 +163,18 @@ final class SourceRowReader implements RowReader {
   }
 
   @Override
+  public Optional<String> gap() {
+    if (unlisted > 0 || lacksPage) {
+      return Optional.of("etcd has counted more keys than it has listed here");
+    }
+    return store == SourceStore.ETCD && rows > 0 && !hasValues
+        ? Optional.of("it has no values, as after etcdctl get --keys-only")
+        : Optional.empty();
+  }
+
+  @Override
   public List<String> warnings() {
-    List<String> warnings = new ArrayList<>();
-    ignored.warning().ifPresent(warnings::add);
-    if (leased > 0) {
-      warnings.add(leased + " keys have a lease or a session, and won't expire with it");
-    }
-    if (incomplete) {
-      warnings.add("etcd has more keys than it has listed here; ask it without a limit");
-    }
-    if (store == SourceStore.ETCD && rows > 0 && !hasValues) {
-      warnings.add("all values are empty, as after etcdctl get --keys-only");
-    }
-    return warnings;
+    return ignored.warning().stream().toList();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.cli.format;
 
+import com.fasterxml.jackson.core.JsonToken;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -15,6 +16,11 @@ enum SourceStore {
 
   /** The members with the key and the value. */
   static final Set<String> CONTENT = Set.of("key", "Key", "value", "Value");
+
+  /** Consul's client library gives these flags to the keys of its locks and semaphores. */
+  private static final Set<String> CONSUL_LOCK_FLAGS =
+      Set.of(
+          Long.toUnsignedString(0x2ddccbc058a50c18L), Long.toUnsignedString(0xe0f69a2baa414de0L));
 
   private static final Shape CONSUL_EXPORT =
       new Shape(Set.of("key", "value"), Set.of("flags"), Set.of("namespace", "partition"));
@@ -43,6 +49,10 @@ enum SourceStore {
           && row.members().stream().allMatch(this::allows);
     }
 
+    boolean has(String name) {
+      return required.contains(name) || numbers.contains(name) || optional.contains(name);
+    }
+
     private boolean allows(JsonMember member) {
       return numbers.contains(member.name())
           ? !member.text().isEmpty() && member.text().chars().allMatch(Character::isDigit)
@@ -63,12 +73,14 @@ enum SourceStore {
     return format;
   }
 
-  /** Members that suggest this store in a file that doesn't have its exact form. */
-  Set<String> typicalMembers() {
-    return switch (this) {
-      case CONSUL -> Set.of("flags", "Flags", "ModifyIndex");
-      case ETCD -> Set.of("kvs", "create_revision", "mod_revision");
-    };
+  /** Whether a row without the exact members has a typical one, and base64 where the store has. */
+  boolean mayHaveWritten(JsonRow row) {
+    boolean hasTypicalMember =
+        switch (this) {
+          case CONSUL -> row.has("flags") || row.has("Flags") || row.has("ModifyIndex");
+          case ETCD -> row.has("kvs") || row.has("create_revision") || row.has("mod_revision");
+        };
+    return hasTypicalMember && invalidBase64(row).isEmpty();
   }
 
   boolean hasExactMembers(JsonRow row) {
@@ -85,7 +97,10 @@ enum SourceStore {
         .findFirst();
   }
 
-  /** The key and the value under Kvorum's names, which a file of rejects needs, too. */
+  /**
+   * The row under Kvorum's names, which a file of rejects needs, too. Members that the store
+   * doesn't write stay, as somebody may have added a TTL.
+   */
   JsonRow translate(JsonRow row) {
     List<JsonMember> members = new ArrayList<>();
     for (JsonMember member : row.members()) {
@@ -96,12 +111,38 @@ enum SourceStore {
                 ? JsonMember.string(name, "")
                 : member.renamed(
                     isEncoded(member) && isBase64(member) ? name + Content.BASE64 : name));
+      } else if (!isOwn(member.name())) {
+        members.add(member);
       }
     }
     if (this == ETCD && row.members().stream().noneMatch(SourceStore::isValue)) {
       members.add(JsonMember.string("value", ""));
     }
+    String lifetime =
+        row.members().stream().anyMatch(SourceStore::showsLease)
+            ? Lifetime.LEASE
+            : Lifetime.PERMANENT;
+    members.add(new JsonMember(lifetime, JsonToken.VALUE_TRUE, "true"));
     return new JsonRow(row.line(), members);
+  }
+
+  private boolean isOwn(String name) {
+    return switch (this) {
+      case CONSUL -> CONSUL_EXPORT.has(name) || CONSUL_API.has(name);
+      case ETCD -> ETCD_ROW.has(name);
+    };
+  }
+
+  /**
+   * Consul keeps the key of a lock when its session ends, and counts in {@code LockIndex} how often
+   * it was held. In Kvorum such a key would be a lock that is held for ever.
+   */
+  private static boolean showsLease(JsonMember member) {
+    return switch (member.name()) {
+      case "lease", "Session", "LockIndex" -> member.isSet();
+      case "flags", "Flags" -> CONSUL_LOCK_FLAGS.contains(member.text());
+      default -> false;
+    };
   }
 
   private boolean isEncoded(JsonMember member) {

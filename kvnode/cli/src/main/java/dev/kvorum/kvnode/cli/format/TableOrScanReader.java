@@ -2,11 +2,10 @@ package dev.kvorum.kvnode.cli.format;
 
 import java.io.IOException;
 import java.io.Reader;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads a table, and warns if it may be text of {@code kv scan} with another meaning. */
+/** Reads a table, and refuses it if it may be text of {@code kv scan} with another meaning. */
 final class TableOrScanReader implements RowReader {
 
   private static final String ADVICE = "If kv scan has printed it, import it with --format scan.";
@@ -27,10 +26,29 @@ final class TableOrScanReader implements RowReader {
 
   @Override
   public Optional<Row> next() throws IOException {
+    Optional<Row> row;
     try {
-      return rows.next();
+      row = rows.next();
     } catch (UnreadableFileException noTable) {
       throw detector.mayBeScan() ? withAdvice(noTable) : noTable;
+    }
+    if (row.isEmpty() && detector.mayBeScan()) {
+      refuseIfAmbiguous();
+    }
+    return row.map(
+        read -> read instanceof Row.Pair pair ? pair.with(new Lifetime.Unrecorded()) : read);
+  }
+
+  private void refuseIfAmbiguous() throws UnreadableFileException {
+    if (table.separator() != '\t') {
+      throw new UnreadableFileException(
+          1, "its tabs may be data or separators", ADVICE + " For a table: --format csv.");
+    }
+    if (detector.ambiguousLine() > 0) {
+      throw new UnreadableFileException(
+          detector.ambiguousLine(),
+          "a table and the text of kv scan mean different things by its backslashes or quotes",
+          ADVICE + " For a table: --format tsv.");
     }
   }
 
@@ -41,18 +59,7 @@ final class TableOrScanReader implements RowReader {
 
   @Override
   public List<String> warnings() {
-    List<String> warnings = new ArrayList<>(rows.warnings());
-    if (detector.mayBeScan() && table.separator() != '\t') {
-      warnings.add("its tabs are read as data. " + ADVICE);
-    } else if (detector.mayBeScan() && detector.ambiguousLine() > 0) {
-      warnings.add(
-          "it is read as a table, so cells keep backslashes%s, first in line %s. %s"
-              .formatted(
-                  table.quoting() == Quoting.ON ? " and lose quotes" : "",
-                  detector.ambiguousLine(),
-                  ADVICE));
-    }
-    return warnings;
+    return rows.warnings();
   }
 
   @Override

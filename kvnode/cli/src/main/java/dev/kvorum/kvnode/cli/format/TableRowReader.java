@@ -15,7 +15,10 @@ final class TableRowReader implements RowReader {
   private final QuoteDetector quotes;
   private final CellReader cells;
   private final Layout.Table table;
+  private final OtherFields otherFields;
+  private final ExportMark.Balance marks = new ExportMark.Balance();
   private long resumeLine = 1;
+  private boolean hasRows;
   private long repeatedHeaders;
   private long firstRepeatedLine;
 
@@ -23,6 +26,7 @@ final class TableRowReader implements RowReader {
     quotes = new QuoteDetector(text, table.separator());
     cells = new CellReader(quotes, table.separator(), table.blanks(), table.quoting());
     this.table = table;
+    otherFields = new OtherFields(table.ignoredFields());
   }
 
   @Override
@@ -34,13 +38,27 @@ final class TableRowReader implements RowReader {
         continue;
       }
       if (table.names().filter(row::repeats).isEmpty()) {
-        return Optional.of(table.columns().row(row));
+        hasRows = true;
+        List<JsonMember> fields = table.columns().fields(row);
+        for (JsonMember field : fields) {
+          if (field.name().equals(ExportMark.FIELD)) {
+            marks.add(field.text());
+          }
+        }
+        return Optional.of(table.columns().row(row, fields, otherFields));
       }
       if (repeatedHeaders++ == 0) {
         firstRepeatedLine = row.line();
       }
     }
     return Optional.empty();
+  }
+
+  @Override
+  public Optional<String> gap() {
+    return table.names().isEmpty() && !hasRows
+        ? Optional.of("it has only empty cells")
+        : marks.gap();
   }
 
   @Override

@@ -4,8 +4,8 @@
  *
  * <p>{@link dev.kvorum.kvnode.cli.format.InputFile} finds encoding, separator and header from the
  * content, and opens a {@link dev.kvorum.kvnode.cli.format.RowReader}. {@link
- * dev.kvorum.kvnode.cli.format.RowWriter} writes NDJSON and tables. A file that can be understood
- * in more than one way is refused with an {@link
+ * dev.kvorum.kvnode.cli.format.ExportWriter} writes NDJSON and tables. A file that can be
+ * understood in more than one way is refused with an {@link
  * dev.kvorum.kvnode.cli.format.UnreadableFileException} that names the line and the option that
  * decides.
  *

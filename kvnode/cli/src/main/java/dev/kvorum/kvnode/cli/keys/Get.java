@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.keys;
 import dev.kvorum.client.Entry;
 import dev.kvorum.client.Kvorum;
 import dev.kvorum.client.NotDoneException;
+import dev.kvorum.kvnode.cli.format.Lifetime;
 import dev.kvorum.kvnode.cli.shell.CallFailures;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ConsistencyOption;
@@ -75,13 +76,17 @@ public final class Get implements Callable<Integer> {
   }
 
   private String json(Entry entry) {
-    return new JsonLine()
-        .text("keyspace", endpointOptions.keyspace())
-        .bytes("key", entry.keyBytes())
-        .bytes("value", entry.value())
-        .etag(entry.version())
-        .number("stalenessMs", entry.staleness().map(Duration::toMillis))
-        .number("ttlMs", entry.ttl().map(Duration::toMillis))
-        .end();
+    JsonLine line =
+        new JsonLine()
+            .text("keyspace", endpointOptions.keyspace())
+            .bytes("key", entry.keyBytes())
+            .bytes("value", entry.value())
+            .etag(entry.version())
+            .number("stalenessMs", entry.staleness().map(Duration::toMillis))
+            .number(Lifetime.TTL_MS, entry.ttl().map(Duration::toMillis));
+    Optional<Long> end = entry.ttl().map(ttl -> System.currentTimeMillis() + ttl.toMillis());
+    return end.isPresent()
+        ? line.number(Lifetime.EXPIRES_AT_MILLIS, end).end()
+        : line.flag(Lifetime.PERMANENT).end();
   }
 }

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.keys;
 import dev.kvorum.client.Change;
 import dev.kvorum.client.Entry;
 import dev.kvorum.client.ListItem;
+import dev.kvorum.kvnode.cli.format.CopiedRow;
 import dev.kvorum.kvnode.cli.format.JsonRowWriter;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.text.JsonLines;
@@ -24,9 +25,9 @@ final class RowPrinter {
     json = new JsonRowWriter(out);
   }
 
-  void print(Entry entry) throws IOException {
+  void print(Entry entry, long readAtMillis) throws IOException {
     if (isJson) {
-      json.write(entry);
+      json.write(CopiedRow.of(entry, readAtMillis));
     } else {
       out.println(field(entry.keyBytes()) + '\t' + field(entry.value()));
     }

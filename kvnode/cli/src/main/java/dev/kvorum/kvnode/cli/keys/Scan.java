@@ -1,10 +1,8 @@
 package dev.kvorum.kvnode.cli.keys;
 
 import dev.kvorum.client.Count;
-import dev.kvorum.client.Entry;
 import dev.kvorum.client.Keyspace;
 import dev.kvorum.client.Kvorum;
-import dev.kvorum.client.ListItem;
 import dev.kvorum.client.NotDoneException;
 import dev.kvorum.client.Page;
 import dev.kvorum.client.Range;
@@ -99,12 +97,13 @@ public final class Scan implements Callable<Integer> {
       } else if (delimiter.isPresent()) {
         print(
             range -> keyspace.pages().list(range, delimiter.get(), options),
-            (ListItem item) -> rows.print(item));
+            (item, _) -> rows.print(item));
       } else if (keysOnly) {
-        print(
-            range -> keyspace.pages().keys(range, options), (ListItem.Key key) -> rows.print(key));
+        print(range -> keyspace.pages().keys(range, options), (key, _) -> rows.print(key));
       } else {
-        print(range -> keyspace.pages().scan(range, options), (Entry entry) -> rows.print(entry));
+        print(
+            range -> keyspace.pages().scan(range, options),
+            (entry, readAt) -> rows.print(entry, readAt));
       }
     } catch (NotDoneException failed) {
       throw CallFailures.notDone(failed);
@@ -113,14 +112,14 @@ public final class Scan implements Callable<Integer> {
   }
 
   private interface Printer<T> {
-    void print(T row) throws IOException;
+    void print(T row, long readAtMillis) throws IOException;
   }
 
   private <T> void print(Function<Range, Page<T>> pages, Printer<T> printer) throws IOException {
     var reader = new RangeReader<>(rangeOptions, pages);
     while (reader.hasNext() && !commandEnvironment.out().checkError()) {
       for (T row : reader.next()) {
-        printer.print(row);
+        printer.print(row, reader.readAtMillis());
       }
     }
     reader.cursor().ifPresent(this::printCursor);

@@ -32,7 +32,8 @@ public final class CallFailures {
     return notDone(cause(failed));
   }
 
-  private static CommandFailedException notDone(CallFailedException failed) {
+  /** As {@link #notDone(KvorumException)}, for a request that a verb has sent itself. */
+  public static CommandFailedException notDone(CallFailedException failed) {
     return switch (failed.failure().orElse(null)) {
       case Failure.Unreachable nobody -> EndpointOptions.unreachable(nobody.cause());
       case Failure.Answered answered when isOfOldNode(answered.detail()) -> tooOld();

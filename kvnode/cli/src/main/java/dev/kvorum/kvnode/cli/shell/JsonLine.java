@@ -73,6 +73,16 @@ public final class JsonLine {
     }
   }
 
+  /** Adds a member that is true. */
+  public JsonLine flag(String name) {
+    try {
+      json.writeBooleanField(name, true);
+      return this;
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+  }
+
   public String end() {
     try {
       json.writeEndObject();

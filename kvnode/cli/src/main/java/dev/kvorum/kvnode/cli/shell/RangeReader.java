@@ -21,6 +21,7 @@ public final class RangeReader<T> {
   private Optional<String> cursor = Optional.empty();
   private boolean isBegun;
   private long rows;
+  private long readAtMillis;
 
   public RangeReader(RangeOptions options, Function<Range, Page<T>> pages) {
     this.pages = pages;
@@ -40,6 +41,7 @@ public final class RangeReader<T> {
       throw incomplete(failed);
     }
     isBegun = true;
+    readAtMillis = System.currentTimeMillis();
     rows += page.rows().size();
     cursor = page.cursor();
     rest = cursor.map(rest::resume).orElse(rest);
@@ -58,6 +60,11 @@ public final class RangeReader<T> {
         isLost
             ? "Reading changes nothing: run it again, or go on with --start and the last key."
             : failure.advice());
+  }
+
+  /** When the last page came, by the wall clock. The TTLs of its rows count from then. */
+  public long readAtMillis() {
+    return readAtMillis;
   }
 
   /** How many rows were read. */

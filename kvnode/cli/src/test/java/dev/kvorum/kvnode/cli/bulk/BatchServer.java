@@ -18,7 +18,9 @@ import java.util.function.ToIntFunction;
 
 /**
  * Takes batches as a node does, into a map, with a status for each line that a test chooses. The
- * keyspace {@code none} doesn't exist, and {@code old} is on a node that takes no batches.
+ * keyspace {@code none} doesn't exist, and {@code old} is on a node that takes no batches. {@code
+ * sessions} has a default TTL, {@code carts} is leaderless, and {@code unsaid} is on a node of
+ * 0.7.0.
  */
 final class BatchServer implements AutoCloseable {
 
@@ -33,12 +35,19 @@ final class BatchServer implements AutoCloseable {
   private final ToIntFunction<JsonNode> statuses;
 
   /**
-   * @param statuses 200 to write a line, 0 to end the answer before it
+   * @param statuses 200 to write a line, 0 to end the answer before it, 400 to refuse its request
    */
   BatchServer(ToIntFunction<JsonNode> statuses) throws IOException {
     this.statuses = statuses;
     server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-    server.createContext("/kv/default", this::answer);
+    Map.of(
+            "default", "\"mode\":\"raft\",\"defaultTtlMs\":0",
+            "sessions", "\"mode\":\"raft\",\"defaultTtlMs\":60000",
+            "carts", "\"mode\":\"leaderless\",\"defaultTtlMs\":0",
+            "unsaid", "\"mode\":\"raft\"")
+        .forEach(
+            (name, settings) ->
+                server.createContext("/kv/" + name, exchange -> answer(exchange, settings)));
     server.createContext(
         "/kv/none", exchange -> reply(exchange, 200, "{\"status\":404}\n{\"lines\":1}\n"));
     server.createContext(
@@ -53,9 +62,9 @@ final class BatchServer implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
-    if (exchange.getRequestMethod().equals("HEAD")) {
-      reply(exchange, 200, "");
+  private void answer(HttpExchange exchange, String settings) throws IOException {
+    if (exchange.getRequestMethod().equals("GET")) {
+      reply(exchange, 200, "{\"node\":\"7\"," + settings + "}\n");
       return;
     }
     byte[] body = exchange.getRequestBody().readAllBytes();
@@ -66,6 +75,11 @@ final class BatchServer implements AutoCloseable {
       int status = statuses.applyAsInt(put);
       if (status == 0) {
         reply(exchange, 200, String.join("\n", answers));
+        return;
+      }
+      if (status == 400) {
+        String detail = "Line " + (answers.size() + 1) + ": as the test wants";
+        reply(exchange, 400, ScriptedServer.problemJson("bad-body", "Bad body", detail));
         return;
       }
       if (status == 200) {

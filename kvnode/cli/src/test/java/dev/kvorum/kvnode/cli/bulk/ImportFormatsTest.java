@@ -51,17 +51,13 @@ class ImportFormatsTest {
   }
 
   @Test
-  void aDoubtfulFileStaysTextWithAWarning() throws IOException {
+  void anEditedDumpNeedsItsFormat() throws IOException {
     String exact = "{\"key\":\"a\",\"flags\":0,\"value\":\"NQ==\"}\n";
     ofFile(folder, exact + "{\"key\":\"b\",\"flags\":0,\"value\":\"yes\"}")
-        .wrote(Map.of("a", "NQ==", "b", "yes"))
-        .saidOnce("--format consul");
-    ofStream(exact.replace("}", ",\"by\":\"me\"}"))
-        .wrote(Map.of("a", "NQ=="))
-        .saidOnce("--format consul");
-    ofStream(etcdRow("a", ",\"value\":\"NQ==\""))
-        .wrote(Map.of("a", "NQ=="))
-        .saidOnce("--format etcd");
+        .refused("--format consul");
+    ofStream(exact.replace("}", ",\"by\":\"me\"}")).refused("--format consul");
+    ofStream(etcdRow("YQ==", ",\"by\":\"me\"")).refused("--format etcd");
+    ofStream(exact.replace("NQ==", "no base64")).wrote(Map.of("a", "no base64"));
   }
 
   @Test
@@ -76,26 +72,29 @@ class ImportFormatsTest {
   }
 
   @Test
-  void aRowFarBelowDecidesForAFileAndEndsAStream() throws IOException {
+  void aRowFarBelowIsNoticed() throws IOException {
     String text =
         "{\"key\":\"a\",\"flags\":0,\"value\":\"NQ==\"}"
             + " ".repeat(4 << 20)
             + "\n{\"key\":\"b\",\"value\":\"test\"}";
-    ofFile(folder, text).wrote(Map.of("a", "NQ==", "b", "test"));
-    ofStream(text).exited(3).saidOnce("line 2 was refused: it has other members than Consul");
+    ofStream(text).refused("--format consul");
+    ofStream(text, "--stream")
+        .exited(3)
+        .saidOnce("line 2, key 'b' was refused: it has other members than Consul");
   }
 
   @Test
-  void whatEtcdHasLeftOutIsNamed() throws IOException {
+  void aDumpOfEtcdThatLacksKeysOrValuesIsRefused() throws IOException {
     String header = "{\"header\":{\"revision\":2}";
-    String page =
-        header + ",\"kvs\":[" + etcdRow("YQ==", ",\"lease\":7") + "],\"more\":true,\"count\":2}";
-    ofStream(page)
-        .wrote(Map.of("a", ""))
-        .saidOnce("1 keys have a lease")
-        .saidOnce("more keys")
-        .saidOnce("--keys-only");
-    assertFalse(ofStream(page + resource("etcd-get.json")).exited(0).err().contains("more keys"));
+    String row = etcdRow("YQ==", ",\"value\":\"NQ==\"");
+    String page = header + ",\"kvs\":[" + row + "],\"more\":true,\"count\":2}";
+    String last = header + ",\"kvs\":[" + row.replace("YQ", "Yg") + "],\"count\":1}";
+    ofStream(page).refused("more keys");
+    ofStream(page, "--incomplete").wrote(Map.of("a", "5"));
+    ofStream(page + last).wrote(Map.of("a", "5", "b", "5"));
+    ofStream(page.replace("\"count\":2", "\"count\":3") + last).refused("more keys");
+    ofStream(header + ",\"count\":2}").refused("more keys");
+    ofStream(etcdRow("YQ==", "")).refused("--keys-only");
     ofStream(header + "}").wrote(Map.of());
     ofFile(folder, page.substring(0, page.indexOf(']'))).refused("it is no JSON");
   }
@@ -104,7 +103,7 @@ class ImportFormatsTest {
   void aPlainObjectHasAKeyForEachMember() throws IOException {
     ofStream("{\"app/pool\":\"5\",\"cursor\":\"x\"}").wrote(Map.of("app/pool", "5", "cursor", "x"));
     ofStream("{\"key\":\"a\",\"value\":\"x\",\"by\":\"me\"}").wrote(Map.of("a", "x"));
-    ofStream("{\"cursor\":\"AQ\"}").wrote(Map.of());
+    ofStream("{\"cursor\":\"AQ\"}").refused("ends with a cursor");
     ofStream("{\"key\":1.10,\"value\":true}", "--format=object")
         .wrote(Map.of("key", "1.10", "value", "true"));
   }
@@ -112,7 +111,9 @@ class ImportFormatsTest {
   @Test
   void mistypedRowsAndErrorsAreNoPlainObjects() throws IOException {
     ofFile(folder, "{\"key\":\"a\",\"valeu\":\"x\"}").refused("it has no 'value'");
-    ofFile(folder, "{\"id\":\"a\"}\n{\"id\":\"b\"}").refused("line 2: it has no 'key'");
+    ofFile(folder, "{\"id\":\"a\"}\n{\"id\":\"b\"}")
+        .refused("line 1: it has no 'key'")
+        .saidOnce("also line 2");
     ofFile(folder, "{\"error\":\"denied\",\"code\":7}").refused("--format object");
   }
 
@@ -152,14 +153,22 @@ class ImportFormatsTest {
   }
 
   @Test
+  void aRowOfADumpInOneLineIsNamedByItsKey() throws IOException {
+    String large = etcdRow("Ymln", ",\"value\":\"" + "eHh4".repeat(400_000) + "\"");
+    ofStream("[" + etcdRow("YQ==", "") + "," + large + "]")
+        .refused("line 1, key 'big': the value is too large");
+  }
+
+  @Test
   void aHugeStringIsNamedByItsLine() throws IOException {
     ofFile(folder, "\n{\"key\":\"a\",\"value\":\"" + "x".repeat(9 << 20) + "\"}")
-        .refused("line 2: a member is too large");
+        .refused("line 2: a member is too large")
+        .saidOnce("key 'a'");
   }
 
   @Test
   void resumingSkipsNoRowOfALineWithManyRows() throws IOException {
-    ofStream("[{\"key\":\"a\",\"value\":\"x\"},{\"key\":\"b\",\"val")
+    ofStream("[{\"key\":\"a\",\"value\":\"x\"},{\"key\":\"b\",\"val", "--stream")
         .exited(3)
         .saidOnce("--from-line 1\n");
   }
@@ -170,7 +179,8 @@ class ImportFormatsTest {
     checkpoint.begin(1);
     checkpoint.begin(1);
     checkpoint.readTo(2);
-    checkpoint.advance(new ImportBatch(new byte[0], new int[2], new long[] {1}, new int[1]), 0, 1);
+    checkpoint.advance(
+        new ImportBatch(new byte[0], new int[2], new long[] {1}, new int[1], new long[1]), 0, 1);
     assertEquals(1, checkpoint.first());
   }
 }

@@ -99,7 +99,7 @@ class ImportQuotesTest {
         List.of(
             pipe + "2\t\"two\nlines\"\r\n",
             pipe.replace('\t', ','),
-            "key\tvalue\tkey64\tvalue64\n1\t\"5\"\" pipe\"\t\t\n")) {
+            "key\tvalue\tkey64\tvalue64\texpiresAt\n1\t\"5\"\" pipe\"\t\t\tnever\n")) {
       Typed plain = dryRun(text);
       assertTrue(
           plain.out().contains("1 = 5\" pipe\n") && !plain.err().contains("quot"), plain.err());

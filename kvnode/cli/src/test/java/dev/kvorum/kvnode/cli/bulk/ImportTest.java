@@ -95,7 +95,7 @@ class ImportTest {
       assertEquals(2, typed.run("import", file("bad.csv", "key,value\na,1\n,2\nb,3,4\n")));
       assertEquals(List.of(), store.bodies);
       assertTrue(typed.err().contains("line 3: the key is empty"), typed.err());
-      assertTrue(typed.err().contains("line 4: it has 3 columns"), typed.err());
+      assertTrue(typed.err().contains("line 4, key 'b': it has 3 columns"), typed.err());
     }
   }
 
@@ -128,7 +128,7 @@ class ImportTest {
     try (BatchServer store = new BatchServer(refusing("no", 413))) {
       Typed typed = at(store);
       assertEquals(3, typed.run("import", file, "--connections=1"));
-      assertTrue(typed.err().contains("line 4 was refused"), typed.err());
+      assertTrue(typed.err().contains("line 4, key 'no' was refused"), typed.err());
       assertTrue(typed.err().contains("To go on, add: --from-line 4"), typed.err());
     }
     try (BatchServer store = new BatchServer(WRITES_ALL)) {
@@ -138,13 +138,37 @@ class ImportTest {
   }
 
   @Test
-  void streamIsWrittenUpToTheLineThatCannotBeRead() throws IOException {
+  void standardInputIsCheckedFirstUnlessItIsStreamed() throws IOException {
     byte[] text = "key,value\na,1\nb,2\nc,\"open\nd,4\n".getBytes(StandardCharsets.UTF_8);
     try (BatchServer store = new BatchServer(WRITES_ALL)) {
       Typed typed = at(store);
-      assertEquals(3, typed.in(text).run("import", "-"), typed.err());
+      assertEquals(2, typed.in(text).run("import", "-"), typed.err());
+      assertEquals(List.of(), store.bodies);
+      assertEquals(3, typed.run("import", "-", "--stream"), typed.err());
       assertEquals(Map.of("a", "1", "b", "2"), store.values);
       assertTrue(typed.err().contains("--from-line 4"), typed.err());
+    }
+  }
+
+  @Test
+  void keptInputLeavesNoFileAndNamesAFolderThatIsMissing() throws IOException {
+    try (BatchServer store =
+        new BatchServer(line -> folder.toFile().list().length == 0 ? 200 : 413)) {
+      Typed typed = at(store).in("key,value\na,1\n".getBytes(StandardCharsets.UTF_8));
+      assertEquals(0, typed.and("TMPDIR", folder.toString()).run("import", "-"), typed.err());
+      assertEquals(2, typed.and("TMPDIR", folder + "/none").run("import", "-"));
+      assertTrue(typed.err().contains("Set TMPDIR"), typed.err());
+    }
+  }
+
+  @Test
+  void aRequestThatANodeRefusesForOneLineNamesTheLineOfTheFileAndIsNoUsageError()
+      throws IOException {
+    String file = file("some.csv", "title\n\nkey,value\na,1\nno,2\n");
+    try (BatchServer store = new BatchServer(refusing("no", 400))) {
+      Typed typed = at(store);
+      assertEquals(3, typed.run("import", file, "--connections=1"));
+      assertTrue(typed.err().contains("line 5, key 'no' was refused: as the test"), typed.err());
     }
   }
 

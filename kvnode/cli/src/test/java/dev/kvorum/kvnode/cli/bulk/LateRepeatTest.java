@@ -76,7 +76,9 @@ class LateRepeatTest implements LineListener {
           new Endpoints(List.of(new Endpoint(url.getHost(), url.getPort())), Duration.ofSeconds(3));
       var sender = new BatchSender(new BatchConnection(endpoints, "shop", 0), state, this, window);
       byte[] line = "{\"key\":\"a\",\"value\":\"1\"}\n".getBytes(StandardCharsets.UTF_8);
-      sender.offer(new ImportBatch(line, new int[] {0, line.length}, new long[] {1}, new int[1]));
+      sender.offer(
+          new ImportBatch(
+              line, new int[] {0, line.length}, new long[] {1}, new int[1], new long[1]));
       sender.end();
       sender.run();
     }
@@ -86,7 +88,7 @@ class LateRepeatTest implements LineListener {
   public void ended(ImportBatch batch, int index, LineAnswer answer) {}
 
   @Override
-  public String name(long line) {
-    return "line " + line;
+  public String name(ImportBatch batch, int index) {
+    return "line " + batch.number(index);
   }
 }

@@ -68,6 +68,12 @@ record RecordedImport(int exitCode, String err, Map<String, JsonNode> lines) {
     return this;
   }
 
+  /** What was sent as the TTL of a key: {@code none}, milliseconds, or nothing. */
+  String ttlOf(String key) {
+    JsonNode line = exited(0).lines.get(key);
+    return line.path("ttl").asText() + line.path("ttlMs").asText();
+  }
+
   RecordedImport refused(String message) {
     assertEquals(Map.of(), exited(2).lines);
     return saidOnce(message);

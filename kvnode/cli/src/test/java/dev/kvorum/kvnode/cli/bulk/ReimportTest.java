@@ -77,31 +77,65 @@ class ReimportTest {
   }
 
   @Test
-  void aTableThatMayBeAScanStaysATableWithAWarning() throws IOException {
+  void aTableThatMayBeAScanWithAnotherMeaningIsRefused() throws IOException {
     for (String value : List.of("x\\ny", "\"x\"", "\\xff")) {
       String text = "a/1\t1\na/2\t" + value + "\n";
-      var keys = Map.of("a/1", "1", "a/2", value.replace("\"", ""));
-      ofStream(text).wrote(keys).saidOnce("--format scan").saidOnce("line 2. If kv scan");
-      ofFile(folder, text).wrote(keys).saidOnce("--format scan");
+      ofStream(text).refused("--format scan").saidOnce("line 2: a table and the text of kv scan");
+      ofStream(text, "--format=tsv").wrote(Map.of("a/1", "1", "a/2", value.replace("\"", "")));
     }
   }
 
   @Test
   @Tag("slow")
-  void theWarningAboutAScanAlsoComesAfterMegabytesOfATable() throws IOException {
+  void aScanIsAlsoNoticedAfterMegabytesOfATable() throws IOException {
     String large =
         IntStream.range(0, 5)
             .mapToObj(i -> "a/" + i + "\t" + "x".repeat(900_000) + "\n")
             .collect(Collectors.joining());
-    ofStream(large + "b\tx\\ny\n").exited(0).saidOnce("line 6").saidOnce("--format scan");
+    ofStream(large + "b\tx\\ny\n").refused("line 6").saidOnce("--format scan");
   }
 
   @Test
-  void aScanThatIsSplitAtCommasGetsAWarning() throws IOException {
-    ofStream("a/1\t\"x\"\",y\n")
-        .exited(0)
-        .saidOnce("tabs are read as data")
-        .saidOnce("--format scan");
+  void aScanThatWouldBeSplitAtCommasIsRefused() throws IOException {
+    ofStream("a/1\t\"x\"\",y\n").refused("its tabs may be data").saidOnce("--format scan");
+  }
+
+  @Test
+  void anExportThatIsCutOffAtAnyLineIsRefused() throws IOException {
+    String rows =
+        "{\"key\":\"a\",\"value\":\"1\"}\n{\"key\":\"b\",\"value\":\"2\"}\n{\"key\":\"c\",\"value\":\"3\"}\n";
+    for (String format : List.of("ndjson", "csv", "tsv")) {
+      String whole = printed(rows, "export --format=" + format);
+      List<String> lines = whole.lines().toList();
+      for (int lost = 1; lost <= 2; lost++) {
+        String part = String.join("\n", lines.subList(0, lines.size() - lost)) + "\n";
+        ofStream(part).refused("the input is incomplete");
+        ofStream(whole + part).refused("the input is incomplete");
+        ofStream(part, "--stream").exited(3).saidOnce("the input is incomplete");
+        assertEquals(3 - lost, ofStream(part, "--incomplete").exited(0).lines().size());
+      }
+      ofStream(whole + whole).wrote(Map.of("a", "1", "b", "2", "c", "3"));
+      ofStream(printed("", "export --format=" + format)).wrote(Map.of());
+    }
+  }
+
+  @Test
+  void anEmptyInputIsRefused() throws IOException {
+    for (String text : List.of("", "\n", "\ufeff \r\n")) {
+      ofFile(folder, text).refused("input is empty");
+      ofStream(text, "--format=csv").refused("standard input is empty");
+      ofStream(text, "--stream").refused("standard input is empty");
+      ofStream(text, "--incomplete").wrote(Map.of());
+    }
+    ofStream(",,\n", "--separator=,").refused("only empty cells");
+    ofStream("[]").wrote(Map.of());
+  }
+
+  @Test
+  void aRangeIsIncompleteIfItsLastPageHasACursor() throws IOException {
+    String page = "{\"key\":\"a\",\"value\":\"1\"}\n{\"cursor\":\"AQ\"}\n";
+    ofStream(page).refused("it ends with a cursor");
+    ofStream(page + "{\"key\":\"b\",\"value\":\"2\"}\n").wrote(Map.of("a", "1", "b", "2"));
   }
 
   @Test

@@ -49,19 +49,23 @@ public class ExportTest {
     try (ScriptedServer server = new ScriptedServer(FIRST, LAST)) {
       Typed typed = at(server);
       assertEquals(0, typed.run("export", "-o", file.toString()), typed.err());
-      assertEquals("key,value,key64,value64\na,\"1,5\",,\n,2,_w,\n", Files.readString(file));
+      assertEquals(
+          "key,value,key64,value64,expiresAt,ttlMs,export\na,\"1,5\",,,never,,begin\n,2,_w,,never,,end\n",
+          Files.readString(file));
       assertEquals(List.of("all.csv"), files());
     }
   }
 
   @Test
-  void aTableWarnsOfTheTtlsThatItLeavesOut() throws IOException {
-    String expiring =
-        page("{\"key\":\"a\",\"value\":\"1\",\"ttlMs\":5000,\"etag\":\"\\\"7\\\"\"}\n");
-    try (ScriptedServer server = new ScriptedServer(expiring)) {
+  void anExportThatFailsOnStandardOutputLacksItsEnd() throws IOException {
+    String refusal = "HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n";
+    try (ScriptedServer server = new ScriptedServer(FIRST, refusal)) {
       Typed typed = at(server);
-      assertEquals(0, typed.run("export", "--format", "csv"), typed.err());
-      assertTrue(typed.err().contains("1 of these keys expire"), typed.err());
+      assertEquals(3, typed.run("export"), typed.err());
+      assertTrue(typed.out().endsWith("\"export\":\"begin\"}\n"), typed.out());
+      Typed atOnce = at(server);
+      assertEquals(3, atOnce.run("export", "--format=csv"), atOnce.err());
+      assertEquals("", atOnce.out());
     }
   }
 
@@ -72,7 +76,7 @@ public class ExportTest {
       Typed typed = at(server);
       assertEquals(0, typed.run("export"), typed.err());
       assertEquals(
-          "{\"key\":\"a\",\"value\":\"1,5\",\"etag\":\"\\\"7\\\"\"}\n{\"key64\":\"_w\",\"value\":\"2\",\"etag\":\"\\\"7\\\"\"}\n",
+          "{\"key\":\"a\",\"value\":\"1,5\",\"etag\":\"\\\"7\\\"\",\"permanent\":true,\"export\":\"begin\"}\n{\"key64\":\"_w\",\"value\":\"2\",\"etag\":\"\\\"7\\\"\",\"permanent\":true,\"export\":\"end\"}\n",
           typed.out());
     }
   }
@@ -87,7 +91,8 @@ public class ExportTest {
       assertEquals("mine", Files.readString(file));
       assertEquals(0, at(server).run("export", "--force", "-o", file.toString()));
       assertEquals(
-          "{\"key64\":\"_w\",\"value\":\"2\",\"etag\":\"\\\"7\\\"\"}\n", Files.readString(file));
+          "{\"key64\":\"_w\",\"value\":\"2\",\"etag\":\"\\\"7\\\"\",\"permanent\":true,\"export\":\"whole\"}\n",
+          Files.readString(file));
     }
   }
 

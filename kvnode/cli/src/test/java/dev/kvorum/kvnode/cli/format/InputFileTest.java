@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,7 +29,7 @@ class InputFileTest {
   private List<String> rows(byte[] bytes, ReadOptions options) throws IOException {
     Path file = folder.resolve("file");
     Files.write(file, bytes);
-    List<String> ofFile = rows(InputFile.of(file, options));
+    List<String> ofFile = rows(InputFile.of(() -> Files.newInputStream(file), options));
     assertEquals(ofFile, rows(InputFile.of(new ByteArrayInputStream(bytes), options)));
     return ofFile;
   }
@@ -40,7 +41,7 @@ class InputFileTest {
         rows.add(
             switch (row.get()) {
               case Row.Pair(_, Content key, Content value, _) -> text(key) + "=" + text(value);
-              case Row.Malformed(long line, String reason, _) -> line + ": " + reason;
+              case Row.Malformed(long line, _, String reason, _) -> line + ": " + reason;
             });
       }
     }
@@ -75,7 +76,8 @@ class InputFileTest {
         Optional.empty(),
         header,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        Set.of());
   }
 
   private static ReadOptions columns(String key, String value) {
@@ -86,7 +88,8 @@ class InputFileTest {
         Optional.empty(),
         new HeaderChoice.Find(),
         Optional.of(key),
-        Optional.of(value));
+        Optional.of(value),
+        Set.of());
   }
 
   @Test
@@ -136,7 +139,8 @@ class InputFileTest {
         Optional.empty(),
         new HeaderChoice.Find(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        Set.of());
   }
 
   @Test
@@ -276,7 +280,7 @@ class InputFileTest {
         List.of(
             "1: it has no 'value'",
             "2: 'value' is no string; write it in quotes",
-            "3: 'ttl' can't be imported, only keys, values and ttlMs",
+            "3: 'op' can't be imported, only keys, values and their expiry",
             "4: 'key' is given as text and as base64",
             "5: 'value' has half a surrogate pair",
             "6: 'key' is given twice"),
@@ -284,7 +288,7 @@ class InputFileTest {
             """
             {"key":"a"}
             {"key":"a","value":5}
-            {"key":"a","value":"x","ttl":"1h"}
+            {"key":"a","value":"x","op":"get"}
             {"key":"a","key64":"YQ","value":"x"}
             {"key":"a","value":"\\ud800"}
             {"key":"a","key":"b","value":"x"}

@@ -2,12 +2,15 @@ package dev.kvorum.kvnode.cli.format;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.kvorum.client.Entry;
 import dev.kvorum.client.Version;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +23,7 @@ class RoundTripTest {
 
   private static final String[] PIECES = {
     "a", " ", ",", ";", "\t", "|", "\"", "\n", "\r", "\r\n", "'", "\\", "#", "=", "ü", "😀", "\0",
-    "\u001b", "\u0085", "\ufeff", "key", "sep=;", "{", "[", "\u2028"
+    "\u001b", "\u0085", "\ufeff", "key", "sep=;", "{", "[", "+", "-", "@", "1", "\u2028"
   };
 
   private static byte[] content(RandomGenerator random, int piecesMin) {
@@ -43,14 +46,32 @@ class RoundTripTest {
       RandomGenerator random = new java.util.SplittableRandom(seed);
       List<byte[][]> rows = new ArrayList<>();
       ByteArrayOutputStream file = new ByteArrayOutputStream();
-      try (RowWriter writer = RowWriter.open(format, file)) {
+      try (var writer = new ExportWriter(format, file)) {
         for (int left = random.nextInt(20); left > 0; left--) {
           byte[][] row = {content(random, 1), content(random, 0)};
           rows.add(row);
-          writer.write(Entry.of(row[0], row[1], new Version(7)));
+          writer.write(CopiedRow.of(Entry.of(row[0], row[1], new Version(7)), 0));
         }
+        writer.complete();
       }
       assertRows(rows, file.toByteArray(), "seed " + seed + ":\n" + file);
+      if (format != FileFormat.NDJSON) {
+        assertNoFormula(
+            file.toString(StandardCharsets.UTF_8), format == FileFormat.CSV ? ',' : '\t');
+      }
+    }
+  }
+
+  /** Excel may split the file at semicolons, and then takes no notice of our quotes. */
+  private static void assertNoFormula(String table, char separator) throws IOException {
+    List<String> cells = new ArrayList<>();
+    try (var rows = new CellReader(new StringReader(table), separator, Blanks.KEPT, Quoting.ON)) {
+      for (Optional<Cells> row = rows.next(); row.isPresent(); row = rows.next()) {
+        row.get().cells().forEach(cell -> cells.addAll(List.of(cell.split("[;\r\n]", -1))));
+      }
+    }
+    for (String cell : cells) {
+      assertFalse(cell.matches("(?s) *[-=+@].*") && !cell.matches("-[0-9]+"), cell);
     }
   }
 

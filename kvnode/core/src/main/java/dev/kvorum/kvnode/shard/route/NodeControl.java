@@ -46,10 +46,16 @@ public interface NodeControl {
 
   /**
    * @param clusterId empty before a cluster has been formed
+   * @param defaultTtlMillis 0 if the keyspace has none
    * @param shards of the keyspace; none if this node knows no such keyspace that serves
    */
   record Routes(
-      String clusterId, long nodeId, Phase phase, boolean isLeaderless, List<ShardRoute> shards) {}
+      String clusterId,
+      long nodeId,
+      Phase phase,
+      boolean isLeaderless,
+      long defaultTtlMillis,
+      List<ShardRoute> shards) {}
 
   /**
    * @param term of the Raft replica here; without one the leader isn't known either

@@ -96,6 +96,10 @@ public final class NodeView implements NodeControl {
         self.node(),
         self.phase().get(),
         map.isLeaderless(keyspace),
+        map.state()
+            .flatMap(known -> known.keyspace(keyspace))
+            .map(found -> found.settings().defaultTtlMillis())
+            .orElse(0L),
         map.shardsOf(keyspace).stream().map(this::route).toList());
   }
 

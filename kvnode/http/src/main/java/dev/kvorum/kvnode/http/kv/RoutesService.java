@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  *
  * <pre>{@code
  * curl 'http://127.0.0.1:8081/kv/default?routes=true'
- * {"cluster":"0f6f5c2e-…","node":"7","mode":"raft"}
+ * {"cluster":"0f6f5c2e-…","node":"7","mode":"raft","defaultTtlMs":0}
  * {"shard":1,"hashFrom":0,"hashTo":4294967296,"leader":"7","term":5}
  * }</pre>
  *
@@ -95,7 +95,8 @@ public record RoutesService(NodeControl node, HttpLimits limits, Gate.Guarded ke
     rows.addObject()
         .put("cluster", routes.clusterId())
         .put("node", Long.toUnsignedString(routes.nodeId()))
-        .put("mode", routes.isLeaderless() ? "leaderless" : "raft");
+        .put("mode", routes.isLeaderless() ? "leaderless" : "raft")
+        .put("defaultTtlMs", routes.defaultTtlMillis());
     for (NodeControl.ShardRoute shard : routes.shards()) {
       ObjectNode row =
           rows.addObject()

@@ -1,0 +1,143 @@
+package dev.kvorum.kvnode.cli.bulk;
+
+import dev.kvorum.kvnode.cli.format.Lifetime;
+import dev.kvorum.kvnode.cli.format.Row;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides how long each key of an import lives, from its row, the options and the keyspace. */
+final class TtlRules {
+
+  /** The most that a node takes as {@code ttlMs}. */
+  static final long TTL_MILLIS_MAX = 999_999_999_999L;
+
+  private static final Lifetime FOR_EVER = new Lifetime.For(0);
+
+  private final TtlParameters.Choices choices;
+  private final TargetKeyspace keyspace;
+  private long expired;
+  private long skippedLeased;
+  private long leftToKeyspace;
+
+  TtlRules(TtlParameters.Choices choices, TargetKeyspace keyspace) {
+    this.choices = choices;
+    this.keyspace = keyspace;
+  }
+
+  /**
+   * Returns the row as it is to be written, or its refusal; nothing if it is left out.
+   *
+   * @throws CommandFailedException if the user must decide for the whole file
+   */
+  Optional<Row> apply(Row.Pair pair) {
+    return switch (pair.lifetime()) {
+      case Lifetime.Permanent _ -> checked(pair, choices.withoutExpiry().orElse(FOR_EVER));
+      case Lifetime.Unstated unstated -> {
+        leftToKeyspace += choices.withoutExpiry().isEmpty() ? 1 : 0;
+        yield checked(pair, choices.withoutExpiry().orElse(unstated));
+      }
+      case Lifetime.Unrecorded _ ->
+          checked(pair, choices.withoutExpiry().orElseGet(() -> ofUnrecorded(pair)));
+      case Lifetime.Leased _ -> ofLeased(pair);
+      case Lifetime.For given -> checked(pair, given);
+      case Lifetime.Until until ->
+          choices.restartsTtls() ? restarted(pair, until) : until(pair, until);
+    };
+  }
+
+  private Lifetime ofUnrecorded(Row.Pair pair) {
+    String why =
+        switch (keyspace.defaultTtl()) {
+          case NONE -> "";
+          case SET -> "keyspace %s has a default TTL";
+          case UNKNOWN -> "the nodes are too old to say whether keyspace %s has a default TTL";
+        };
+    if (why.isEmpty()) {
+      return new Lifetime.Unstated();
+    }
+    throw CommandFailedException.usage(
+        Row.place(pair.line(), Optional.of(pair.key()))
+            + ": the file doesn't say whether this key was permanent, and "
+            + why.replace("%s", keyspace.name()),
+        "Decide for all lines without an expiry: --ttl none makes their keys permanent, and --ttl"
+            + " default gives them the keyspace's TTL.");
+  }
+
+  private Optional<Row> ofLeased(Row.Pair pair) {
+    if (choices.skipsLeased()) {
+      skippedLeased++;
+      return Optional.empty();
+    }
+    return choices.leased().isPresent()
+        ? checked(pair, choices.leased().get())
+        : Optional.of(
+            pair.refused(
+                "it had a lease or a session, or was a lock, and nothing here would end it; choose"
+                    + " --leased skip, a TTL as in --leased 30s, or --leased permanent"));
+  }
+
+  private Optional<Row> restarted(Row.Pair pair, Lifetime.Until until) {
+    return until.ttlMillis().isPresent()
+        ? checked(pair, new Lifetime.For(until.ttlMillis().getAsLong()))
+        : Optional.of(
+            pair.refused(
+                "--restart-ttls needs its ttlMs; --ignore expiresAtMillis,expiresAt with --ttl gives"
+                    + " all keys one TTL"));
+  }
+
+  private Optional<Row> until(Row.Pair pair, Lifetime.Until until) {
+    if (until.epochMillis() <= System.currentTimeMillis()) {
+      expired++;
+      return Optional.empty();
+    }
+    return checked(pair, until);
+  }
+
+  /** Refuses what a node would refuse. */
+  private Optional<Row> checked(Row.Pair pair, Lifetime lifetime) {
+    long ttlMillis =
+        lifetime instanceof Lifetime.Until until
+            ? until.epochMillis() - System.currentTimeMillis()
+            : lifetime instanceof Lifetime.For(long millis) ? millis : 0;
+    if (ttlMillis > TTL_MILLIS_MAX) {
+      return Optional.of(
+          pair.refused(
+              "it expires in more than 31 years, the longest TTL; shorten that, or make such keys"
+                  + " permanent: import their rejects with --ignore ttlMs,expiresAtMillis --ttl none"));
+    }
+    if (ttlMillis != 0 && keyspace.isLeaderless()) {
+      return Optional.of(
+          pair.refused(
+              "it would expire, but keyspace %s is leaderless and has no TTLs; choose a keyspace with mode raft"
+                  .formatted(keyspace.name())));
+    }
+    return Optional.of(pair.with(lifetime));
+  }
+
+  /** What was left out so far. */
+  List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    if (expired > 0) {
+      warnings.add(keysAre(expired) + " left out: their expiry has passed");
+    }
+    if (skippedLeased > 0) {
+      warnings.add(keysAre(skippedLeased) + " left out by --leased skip");
+    }
+    return warnings;
+  }
+
+  private static String keysAre(long count) {
+    return count == 1 ? "1 key is" : count + " keys are";
+  }
+
+  /** For the end of an import: says that typed rows have got the default TTL, as any put does. */
+  Optional<String> defaultTtlNotice() {
+    return leftToKeyspace > 0 && keyspace.isKnownToHaveDefaultTtl()
+        ? Optional.of(
+            "%d lines have no TTL, so their keys expire by the default TTL of keyspace %s. --ttl none makes them permanent."
+                .formatted(leftToKeyspace, keyspace.name()))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,45 @@
+package dev.kvorum.kvnode.cli.format;
+
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Marks the first and the last row of an export, so that an import notices a missing end. The mark
+ * is a field of those rows, because tools that read line by line would take a line of its own for a
+ * key.
+ */
+enum ExportMark {
+  BEGIN,
+  END,
+  /** On the only row, or on the one line of an export without rows. */
+  WHOLE;
+
+  static final String FIELD = "export";
+
+  static ExportMark ofLastRow(long rows) {
+    return rows > 1 ? END : WHOLE;
+  }
+
+  String text() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Counts the marks of a file. It may hold several exports, and its rows may have been sorted. */
+  static final class Balance {
+    private long unfinished;
+
+    void add(String mark) {
+      switch (mark) {
+        case "begin" -> unfinished++;
+        case "end" -> unfinished--;
+        default -> {}
+      }
+    }
+
+    Optional<String> gap() {
+      return unfinished > 0
+          ? Optional.of("it has the first row of an export, but not the last one")
+          : Optional.empty();
+    }
+  }
+}

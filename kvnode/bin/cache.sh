@@ -16,7 +16,7 @@ find_cache() {
   done
   if [ ! -f "$cache" ]; then cache=; fi
   # A start loads all that its cache has, so the short commands on keys have one without a node's classes.
-  case $kv_verb in get | put | add | delete | scan) if [ -f "${cache%.aot}.client" ]; then cache=${cache%.aot}.client; fi ;; esac
+  case ${1:-} in get | put | add | delete | scan) if [ -f "${cache%.aot}.client" ]; then cache=${cache%.aot}.client; fi ;; esac
 }
 
 # A build's own folder, as 'mvn clean' removes it; the user's, where that is another's, and for an installation, which is only

@@ -53,8 +53,8 @@ class ScanTest {
       assertEquals("There is more: --cursor AQ\n", text.err());
       Typed json = at(server);
       assertEquals(0, json.run("scan", "--limit=1", "--json"));
-      assertEquals(ROW.replace("}", ",\"permanent\":true}\n"), json.out());
-      assertEquals(text.err(), json.err());
+      assertEquals(
+          ROW.replace("}", ",\"permanent\":true}\n") + "{\"cursor\":\"AQ\"}\n", json.out());
     }
   }
 

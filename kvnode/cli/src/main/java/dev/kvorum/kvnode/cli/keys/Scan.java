@@ -35,14 +35,15 @@ import picocli.CommandLine.Option;
       "  kv scan",
       "  kv scan --prefix users/ --limit 10",
       "  kv scan --start a --end n --reverse",
-      "  kv scan --prefix users/ --json | jq -r .key",
+      "  kv scan --prefix users/ --json | jq -r '.key // empty' ",
       "  kv scan --prefix users/ --keys-only",
       "  kv scan --prefix users/ --delimiter /       its keys and folders, as ls shows them",
       "  kv scan --prefix users/ --count",
       "  kv scan --prefix accounts/ --snapshot       as they are at one moment",
       "",
       "Text is one row a line: key, tab, value; unprintable bytes are written \\t, \\n or \\xNN.",
-      "If --limit leaves rows out, standard error has the --cursor with which to go on.",
+      "If --limit leaves rows out, standard error has the --cursor with which to go on. With --json,",
+      "the last line has it instead, and that line has no key.",
       "Each page is read as --consistency says; all pages together are no snapshot. With --snapshot",
       "the range has up to 10,000 rows or 32 MiB; 'kv export --snapshot' has no such limit."
     })
@@ -136,9 +137,12 @@ public final class Scan implements Callable<Integer> {
     commandEnvironment.out().println(line);
   }
 
-  /** Standard output has only rows, so that a program which reads it needs no filter. */
   private void printCursor(String more) {
-    commandEnvironment.out().flush();
-    commandEnvironment.err().println("There is more: --cursor " + more);
+    if (output.isJson()) {
+      commandEnvironment.out().println("{\"cursor\":\"" + more + "\"}");
+    } else {
+      commandEnvironment.out().flush();
+      commandEnvironment.err().println("There is more: --cursor " + more);
+    }
   }
 }

@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.http.common.QueryParameters;
 import io.helidon.http.HttpPrologue;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -43,8 +44,14 @@ public record DeletionParameters(KeyRange rest, Duration timeout) {
             .map(text -> ScanCursor.parse(text, keyspace))
             .map(cursor -> RangeParameters.continuing(asked, cursor, "repeat them exactly."))
             .orElse(asked);
+    rest.requireListing(Listing.DELETION);
     return new DeletionParameters(
         rest.range(), RequestOptions.timeout(queryParameters, limits, TIMEOUT_DEFAULT));
+  }
+
+  /** The cursor for the rest of a deletion. */
+  static ScanCursor cursor(KeyRange rest) {
+    return new ScanCursor(rest, Direction.FORWARD, Optional.of(Listing.DELETION));
   }
 
   private static KeyRange range(QueryParameters queryParameters, HttpLimits limits) {

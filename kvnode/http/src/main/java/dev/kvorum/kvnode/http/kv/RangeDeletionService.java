@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.admission.RequestMemory;
 import dev.kvorum.kvnode.admission.ValueMemory;
 import dev.kvorum.kvnode.admission.WaitBudget;
-import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.http.auth.Caller;
@@ -117,7 +116,7 @@ final class RangeDeletionService {
       case RangeDeletion.Deleted(long keys, Optional<KeyRange> rest) -> {
         ObjectNode body = Json.object().put("deleted", keys);
         rest.ifPresent(
-            range -> body.put("cursor", new ScanCursor(range, Direction.FORWARD).text(keyspace)));
+            range -> body.put("cursor", DeletionParameters.cursor(range).text(keyspace)));
         yield Json.answer(Status.OK_200, body);
       }
       case RangeDeletion.Refused(Outcome.Refusal why) -> OutcomeResponses.of(why);

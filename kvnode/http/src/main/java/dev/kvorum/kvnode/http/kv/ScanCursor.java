@@ -9,6 +9,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
@@ -16,22 +17,31 @@ import java.util.zip.CRC32C;
  * move (safety rule 23).
  *
  * <p>As text it is opaque: base64url of a version byte, the direction, both ends with their
- * lengths, and a checksum that includes the keyspace, so that a cursor of another keyspace is
- * refused instead of silently listing other keys.
+ * lengths, the listing, and a checksum that includes the keyspace, so that a cursor of another
+ * keyspace is refused instead of silently listing other keys. Nodes before 0.8.0 ignore the bytes
+ * of the listing, so paging goes on during an upgrade.
+ *
+ * @param listing empty in a cursor from such a node, and for a range that a request names
  */
-public record ScanCursor(KeyRange range, Direction direction) {
+public record ScanCursor(KeyRange range, Direction direction, Optional<Listing> listing) {
 
   private static final byte VERSION = 1;
   private static final byte FORWARD = 0;
   private static final byte REVERSE = 1;
 
+  public ScanCursor(KeyRange range, Direction direction) {
+    this(range, direction, Optional.empty());
+  }
+
   public String text(String keyspace) {
-    ByteBuffer bytes =
-        ByteBuffer.allocate(2 + 2 + range.start().length + 2 + range.end().length + Integer.BYTES);
+    int rangeBytes = 2 + range.start().length + 2 + range.end().length;
+    int listingBytes = listing.isPresent() ? Listing.BYTES : 0;
+    ByteBuffer bytes = ByteBuffer.allocate(2 + rangeBytes + listingBytes + Integer.BYTES);
     bytes.put(VERSION);
     bytes.put(direction == Direction.FORWARD ? FORWARD : REVERSE);
     putKey(bytes, range.start());
     putKey(bytes, range.end());
+    listing.ifPresent(each -> each.encode(bytes));
     bytes.putInt(checksum(keyspace, bytes.duplicate().flip()));
     return Base64Text.of(bytes.array());
   }
@@ -43,9 +53,13 @@ public record ScanCursor(KeyRange range, Direction direction) {
       if (bytes.get(0) != VERSION || bytes.getInt(checked.limit()) != checksum(keyspace, checked)) {
         throw refused();
       }
-      bytes.position(1);
+      bytes.limit(checked.limit()).position(1);
       Direction direction = bytes.get() == FORWARD ? Direction.FORWARD : Direction.REVERSE;
-      return new ScanCursor(new KeyRange(key(bytes), key(bytes)), direction);
+      var range = new KeyRange(key(bytes), key(bytes));
+      return new ScanCursor(
+          range,
+          direction,
+          bytes.hasRemaining() ? Optional.of(Listing.decode(bytes)) : Optional.empty());
     } catch (IllegalArgumentException | IndexOutOfBoundsException | BufferUnderflowException e) {
       throw refused();
     }
@@ -65,6 +79,13 @@ public record ScanCursor(KeyRange range, Direction direction) {
           Arrays.equals(range.start(), whole.start())
               && Arrays.equals(range.intersect(whole).end(), range.end());
     };
+  }
+
+  /** Refuses a request that is not the listing from which this cursor came. */
+  void requireListing(Listing asked) {
+    if (listing.isPresent() && !listing.get().equals(asked)) {
+      throw Problem.of(ProblemType.BAD_CURSOR, listing.get().mismatchWith(asked)).asException();
+    }
   }
 
   private static void putKey(ByteBuffer bytes, byte[] key) {

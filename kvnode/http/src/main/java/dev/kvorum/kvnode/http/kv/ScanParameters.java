@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http.kv;
 
 import dev.kvorum.kvnode.engine.Direction;
+import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.QueryParameters;
@@ -74,7 +75,19 @@ public record ScanParameters(
     ScanCursor from = from(keyspace, queryParameters, range);
     caller.requireRead(keyspace, from.range());
     Consistency consistency = RequestOptions.consistency(queryParameters, store, keyspace);
-    Projection projection = projection(queryParameters, range, limits);
+    Projection projection =
+        projection(queryParameters, prefixBytes(queryParameters, range, from), limits);
+    ScanParameters scan = of(from, consistency, projection, queryParameters, limits);
+    from.requireListing(Listing.of(scan));
+    return scan;
+  }
+
+  private static ScanParameters of(
+      ScanCursor from,
+      Consistency consistency,
+      Projection projection,
+      QueryParameters queryParameters,
+      HttpLimits limits) {
     boolean isSnapshot = isSnapshot(queryParameters);
     if (!queryParameters.flag("count")) {
       return new ScanParameters(
@@ -111,6 +124,11 @@ public record ScanParameters(
     return rowsMax.isEmpty();
   }
 
+  /** The cursor for the rest of this scan. */
+  ScanCursor cursor(KeyRange rest) {
+    return new ScanCursor(rest, from.direction(), Optional.of(Listing.of(this)));
+  }
+
   private static ScanCursor from(
       String keyspace, QueryParameters queryParameters, RangeParameters range) {
     var asked =
@@ -130,8 +148,16 @@ public record ScanParameters(
                 + " all out.");
   }
 
+  /** A cursor that replaces the range also stands for its prefix. */
+  private static int prefixBytes(
+      QueryParameters queryParameters, RangeParameters range, ScanCursor from) {
+    return from.listing().isPresent() && RANGE.stream().noneMatch(queryParameters::has)
+        ? from.listing().get().prefixBytes()
+        : range.prefix().length;
+  }
+
   private static Projection projection(
-      QueryParameters queryParameters, RangeParameters range, HttpLimits limits) {
+      QueryParameters queryParameters, int prefixBytes, HttpLimits limits) {
     if (RangeParameters.isEmpty(queryParameters, "delimiter")) {
       throw QueryParameters.bad("delimiter", "is empty: give one, such as /, or leave it out.");
     }
@@ -139,7 +165,7 @@ public record ScanParameters(
         QueryParameters.isTrue("values", queryParameters.text("values").orElse("true"))
             ? Projection.Content.VALUES
             : Projection.Content.SIZES,
-        range.prefix().length,
+        prefixBytes,
         RangeParameters.bytes(queryParameters, "delimiter", limits));
   }
 

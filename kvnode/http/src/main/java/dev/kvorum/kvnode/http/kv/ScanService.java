@@ -186,8 +186,7 @@ final class ScanService {
       if (parameters.isCount()) {
         lines.count(rows, valueBytes);
       }
-      lines.end(
-          more.map(range -> new ScanCursor(range, parameters.from().direction()).text(keyspace)));
+      lines.end(more.map(range -> parameters.cursor(range).text(keyspace)));
     }
 
     /** Returns the rest of the range. The page is released before the next one is read. */

@@ -25,6 +25,9 @@ type call struct {
 	leader   *endpoint // for the first attempt
 	waits    retryAfters
 
+	// resultHeader is that of the successful answer to an operation that went alone.
+	resultHeader http.Header
+
 	// singleCalls is the number of calls of the application for single keys that this call carries.
 	singleCalls int
 	// isForLock marks the requests of a lock's holder, which must not wait for other calls.

@@ -18,7 +18,7 @@ import (
 
 type sharedCase struct {
 	Why, Outcome, Writer, Cursors, Items, Asked, Lines, Names string
-	Calls, Answers                                            []string
+	Calls, Answers, Sends                                     []string
 	Endpoints                                                 int
 	Seconds, Timeout                                          float64
 	GivesUpAfter                                              *float64
@@ -102,6 +102,9 @@ func (c sharedCase) check(t *testing.T, transport http.RoundTripper, call string
 	}
 	equalIfGiven(t, strings.Join(items, " "), c.Items)
 	equal(t, len(node.requests()), len(script))
+	if call == "transact" {
+		equal(t, node.requests()[0].Header.Get("Kvorum-Want-Deadline"), "true")
+	}
 	c.checkRequests(t, node.requests())
 }
 
@@ -129,6 +132,11 @@ func (c sharedCase) checkRequests(t *testing.T, requests []request) {
 		}
 		if r.Method == http.MethodPost {
 			lines = append(lines, keysIn(r.body))
+		}
+	}
+	for _, pattern := range c.Sends {
+		if body := requests[len(requests)-1].body; !regexp.MustCompile(pattern).MatchString(body) {
+			t.Errorf("the client has sent %s, want %s in it", body, pattern)
 		}
 	}
 	equalIfGiven(t, writer, c.Writer)
@@ -188,6 +196,14 @@ func perform(ctx context.Context, t *testing.T, shop *kvorum.Keyspace, call stri
 		return shop.Delete(ctx, "a")
 	case "atomic":
 		return errOf(shop.Atomic(ctx, kvorum.OpPut("a", []byte("5"))))
+	case "keeping":
+		return errOf(shop.Atomic(ctx, kvorum.OpPut("a", []byte("5"), kvorum.KeepTTL())))
+	case "transact":
+		return shop.Transact(ctx, func(tx *kvorum.Tx) error {
+			value, err := tx.Get("a")
+			tx.Put("a", value)
+			return err
+		})
 	case "batch", "large batch":
 		ops := []kvorum.Op{kvorum.OpPut("a", []byte("5")), kvorum.OpPut("b", []byte("5"))}
 		if call == "large batch" {

@@ -15,6 +15,7 @@ import (
 	"net/http"
 	"net/url"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -37,6 +38,9 @@ type Client struct {
 	writers   writers
 	turns     turns
 	closed    chan struct{}
+
+	// clusterKeepsTTLs is set once a node has said that all nodes take KeepTTL.
+	clusterKeepsTTLs atomic.Bool
 
 	mu        sync.Mutex
 	keyspaces map[string]*Keyspace // with what they have learned about the cluster

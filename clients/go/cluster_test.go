@@ -78,6 +78,22 @@ func TestConditionsTTLsAndCounters(t *testing.T) {
 	is(t, shop.Delete(ctx, key), nil)
 }
 
+func TestAPutAndATransactionKeepATTL(t *testing.T) {
+	shop, ctx, key := cluster(t)
+	must(shop.Put(ctx, key, []byte("a"), kvorum.TTL(time.Hour)))
+	must(shop.Put(ctx, key, []byte("b"), kvorum.KeepTTL()))
+	for range 2 { // the first run learns that the cluster keeps TTLs
+		is(t, shop.Transact(ctx, func(tx *kvorum.Tx) error {
+			value, err := tx.Get(key)
+			tx.Put(key, append(value, '+'))
+			return err
+		}), nil)
+	}
+	entry := must(shop.Get(ctx, key))
+	equal(t, string(entry.Value), "b++")
+	equal(t, entry.TTL.Round(10*time.Minute), time.Hour)
+}
+
 func TestALeaderlessKeyspaceTakesWrites(t *testing.T) {
 	carts, value := connectTo(t, kvorum.ConfigFromEnv(), "carts"), []byte(rand.Text())
 	must(carts.Batch(t.Context(), kvorum.OpPut("go", value)))

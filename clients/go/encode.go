@@ -37,7 +37,7 @@ func (op Op) asRequest(keyspace string) (request, error) {
 			return r, errors.New("kvorum: an option is empty, or not printable ASCII")
 		case option.header == "":
 			r.query = append(r.query, option.parameter+"="+option.value)
-		case !r.isWrite:
+		case !r.isWrite && option != wantDeadline:
 			return r, fmt.Errorf("kvorum: a get takes no %s", option.header)
 		default:
 			r.header = append(r.header, headerField{option.header, option.value})
@@ -58,9 +58,12 @@ func survivesProxies(key string) bool {
 	return true
 }
 
+// ttlMillisMember is the only member whose value is a number in JSON. It may be below a second.
+const ttlMillisMember = "ttlMs"
+
 // lineOptions has the members that options may add to each kind of line.
 var lineOptions = map[string][]string{
-	"put":    {"ifMatch", "ifNoneMatch", "ttl"},
+	"put":    {"ifMatch", "ifNoneMatch", "ifDeadline", "ttl", ttlMillisMember},
 	"delete": {"ifMatch", "ifNoneMatch"},
 	"touch":  {"ifMatch", "ifNoneMatch", "ttl"},
 	"add":    {"ifMatch", "ifNoneMatch", "ttl", "by", "min", "max"},
@@ -94,7 +97,10 @@ func (op Op) checkAsLine() error {
 
 // faultOfOptions describes a value that is out of range, or two options that contradict each other.
 func (op Op) faultOfOptions() string {
-	if text := op.member("ttl"); text != "" && text != "none" {
+	if op.keepsTTL() && op.kind != "put" {
+		return "only a put takes KeepTTL"
+	}
+	if text := op.member("ttl"); text != "" && text != "none" && !op.keepsTTL() {
 		if ttl, err := time.ParseDuration(text); err != nil || ttl < minTTL || ttl > maxTTL {
 			return "a TTL must be from a second to 3650 days, and not " + text
 		}
@@ -111,6 +117,8 @@ func (op Op) faultOfOptions() string {
 	}
 	return ""
 }
+
+func (op Op) keepsTTL() bool { return op.member("ttl") == KeepTTL().value }
 
 // member returns the value that the options give a member of the line, or an empty text.
 func (op Op) member(name string) string {
@@ -130,7 +138,9 @@ func (op Op) appendLine(text []byte) []byte {
 		text = appendMember(text, "value", op.value)
 	}
 	for i, option := range op.options {
-		if !op.isOverridden(i) {
+		if option.member == ttlMillisMember {
+			text = append(append(text, `,"`+ttlMillisMember+`":`...), option.value...)
+		} else if !op.isOverridden(i) {
 			text = appendMember(text, option.member, []byte(option.value))
 		}
 	}

@@ -36,7 +36,8 @@ func (k *Keyspace) Get(ctx context.Context, key string, options ...Option) (Entr
 	return k.do(ctx, Op{"get", key, nil, options})
 }
 
-// Put sets a key, and removes its earlier TTL. It takes [TTL] and a condition such as [IfMatch].
+// Put sets a key, and removes its earlier TTL unless it has [KeepTTL]. It also takes [TTL] and a
+// condition such as [IfMatch].
 func (k *Keyspace) Put(ctx context.Context, key string, value []byte, options ...Option) (ETag, error) {
 	entry, err := k.do(ctx, OpPut(key, value, options...))
 	return entry.ETag, err
@@ -90,7 +91,7 @@ func (k *Keyspace) sendAlone(ctx context.Context, op Op, c *call) (result Entry,
 		if !ok {
 			return a.foreign()
 		}
-		result = entry
+		result, c.resultHeader = entry, a.Header
 		return nil
 	}
 	err = c.run(ctx)

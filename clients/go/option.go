@@ -34,6 +34,10 @@ func TTL(ttl time.Duration) Option {
 	return parameter("ttl", millis(ttl))
 }
 
+// KeepTTL makes a put keep the expiry of an existing key, or leave it permanent. A key that the put
+// creates gets the default TTL of its keyspace. Clusters below feature level 8 refuse the put.
+func KeepTTL() Option { return parameter("ttl", "keep") }
+
 // Min makes an add fail with [ErrOutOfRange] if the sum is lower.
 func Min(sum int64) Option { return parameter("min", strconv.FormatInt(sum, 10)) }
 

@@ -15,8 +15,8 @@ import (
 // goroutine.
 type Tx struct {
 	keyspace *Keyspace
-	get      func(key string) (Entry, error)
-	reads    map[string]Result
+	get      func(key string) txRead
+	reads    map[string]txRead
 	writes   map[string]Op // nil when the function has returned
 	err      error         // forbids the commit, even if the function ignores it
 }
@@ -28,9 +28,9 @@ type Tx struct {
 // An error of the function writes nothing, and is returned if its reads were of one moment.
 func (k *Keyspace) Transact(ctx context.Context, function func(*Tx) error) error {
 	deadline, turns := deadlineOf(ctx, k.client.timeout), k.client.turns
-	conflict, err := k.runOnce(ctx, function, func(key string) (Entry, error) {
+	conflict, err := k.runOnce(ctx, function, func(key string) txRead {
 		turns.take(ctx, key, time.Until(deadline)/2)()
-		return k.Get(ctx, key)
+		return k.readForTx(ctx, key)
 	})
 	if conflict == nil {
 		return err
@@ -42,14 +42,14 @@ func (k *Keyspace) Transact(ctx context.Context, function func(*Tx) error) error
 			conflict.Detail = "others keep changing the keys of the transaction"
 			return fmt.Errorf("kvorum: %w: %w", stop, conflict)
 		}
-		conflict, err = k.runOnce(ctx, function, func(key string) (Entry, error) { return k.Get(ctx, key) })
+		conflict, err = k.runOnce(ctx, function, func(key string) txRead { return k.readForTx(ctx, key) })
 	}
 	return err
 }
 
-func (k *Keyspace) runOnce(ctx context.Context, function func(*Tx) error, get func(string) (Entry, error)) (conflict *Error, err error) {
+func (k *Keyspace) runOnce(ctx context.Context, function func(*Tx) error, get func(string) txRead) (conflict *Error, err error) {
 	writes := map[string]Op{}
-	tx := &Tx{keyspace: k, get: get, reads: map[string]Result{}, writes: writes}
+	tx := &Tx{keyspace: k, get: get, reads: map[string]txRead{}, writes: writes}
 	err = function(tx)
 	tx.writes = nil
 	if tx.err != nil || errors.Is(err, ErrOutcomeUnknown) {
@@ -65,7 +65,7 @@ func (k *Keyspace) runOnce(ctx context.Context, function func(*Tx) error, get fu
 	return nil, cmp.Or(failed, err)
 }
 
-func commitOps(reads map[string]Result, writes map[string]Op) (ops []Op) {
+func commitOps(reads map[string]txRead, writes map[string]Op) (ops []Op) {
 	if len(writes) == 0 && len(reads) < 2 {
 		return nil // a single read is of one moment
 	}
@@ -75,6 +75,9 @@ func commitOps(reads map[string]Result, writes map[string]Op) (ops []Op) {
 			unchanged = IfAbsent()
 		}
 		if write, ok := writes[key]; ok {
+			if write.kind == "put" && (write.member("ttl") == "" || write.keepsTTL()) {
+				write.options = read.keepingTTL()
+			}
 			write.options = append(write.options, unchanged)
 			writes[key] = write
 		} else {
@@ -98,10 +101,11 @@ func (tx *Tx) Get(key string) ([]byte, error) {
 	return slices.Clone(read.Value), read.Err
 }
 
-// Put sets a key at the commit. It takes [TTL].
+// Put sets a key at the commit. It takes [TTL] or [KeepTTL]. Without them, a key that the function has
+// read keeps its TTL, and any other key is replaced as by [Keyspace.Put].
 func (tx *Tx) Put(key string, value []byte, options ...Option) {
 	if slices.ContainsFunc(options, func(option Option) bool { return option.member != "ttl" }) {
-		tx.err = errors.New("kvorum: a put in a transaction takes only TTL")
+		tx.err = errors.New("kvorum: a put in a transaction takes only TTL or KeepTTL")
 	}
 	tx.write(OpPut(key, slices.Clone(value), slices.Clone(options)...))
 }
@@ -125,10 +129,10 @@ func (tx *Tx) write(op Op) {
 	tx.writes[op.key] = op
 }
 
-func (tx *Tx) read(key string) Result {
+func (tx *Tx) read(key string) txRead {
 	read, ok := tx.reads[key]
 	if !ok {
-		if read.Entry, read.Err = tx.get(key); read.Err == nil && read.ETag == 0 {
+		if read = tx.get(key); read.Err == nil && read.ETag == 0 {
 			read.Err = errNoETag
 		}
 		if !errors.Is(read.Err, ErrNotFound) {

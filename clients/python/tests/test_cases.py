@@ -35,6 +35,11 @@ def perform(shop, call, items):
             assert shop.add("a") == 5
         case "atomic":
             shop.atomic([kvorum.Put("a", "5")])
+        case "keeping":
+            shop.atomic([kvorum.Put("a", "5", keep_ttl=True)])
+        case "transact":
+            # The blocking `transact` can't run on the event loop that `connect` may have put behind it.
+            kvorum._blocking.finish(shop._inner.transact(rewrite))
         case "batch" | "large batch":
             large = [kvorum.Put("large", bytes(2**20 + 1))] if call == "large batch" else []
             write_batch(shop, [kvorum.Put("a", "5"), *large, kvorum.Put("b", "5")], items)
@@ -46,6 +51,10 @@ def perform(shop, call, items):
                     event = next(events)
                     items.append(event.key or event.type)
     return True
+
+
+async def rewrite(tx):
+    tx.put("a", await tx.get("a"))
 
 
 def write_batch(shop, puts, items):
@@ -97,6 +106,9 @@ def test_the_client_follows_the_table(case, call, script, start_node, connect):
         assert request.get("from") != "start" or request["headers"]["Prefer"] == "resumable-list"
     asked = "".join("a" if request["server"] == requests[0]["server"] else "b" for request in requests)
     assert re.fullmatch(case.get("asked", ".*"), asked)
+    assert call != "transact" or requests[0]["headers"]["Kvorum-Want-Deadline"] == "true"
+    for pattern in case.get("sends", []):
+        assert re.search(pattern.encode(), requests[-1]["body"])
     if "items" in case:
         assert " ".join(items) == case["items"]
     if "writer" in case:

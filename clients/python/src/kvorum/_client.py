@@ -17,7 +17,9 @@ from ._operations import (
     Data,
     Delete,
     Entry,
+    EntryWithDeadline,
     Get,
+    GetWithDeadline,
     Operation,
     Put,
     Touch,
@@ -81,13 +83,17 @@ class AsyncKeyspace:
         value: Data,
         *,
         ttl: Seconds | None = None,
+        keep_ttl: bool = False,
         if_match: int = ANY,
         if_absent: bool = False,
         if_exists: bool = False,
         idempotency_key: str = "",
     ) -> int:
-        """Sets a key, removes its earlier TTL, and returns its ETag."""
-        put = Put(key, value, ttl=ttl, if_match=if_match, if_absent=if_absent, if_exists=if_exists)
+        """Sets a key, removes its earlier TTL, and returns its ETag.
+
+        With `keep_ttl` an existing key keeps its expiry, or stays permanent. Clusters below level 8 refuse that.
+        """
+        put = Put(key, value, ttl=ttl, keep_ttl=keep_ttl, if_match=if_match, if_absent=if_absent, if_exists=if_exists)
         return _written(await self._send(put, idempotency_key)).etag
 
     async def delete(self, key: Data, *, if_match: int = ANY, idempotency_key: str = "") -> bool:
@@ -155,7 +161,7 @@ class AsyncKeyspace:
         If a key that it has read has changed, it runs again, so it should have no other effects. When that lasts until
         the timeout, this raises `ConditionFailedError`. An exception of the function writes nothing.
         """
-        return await transact(self._state, self._name, self.get, function)
+        return await transact(self._state, self._name, self._get_for_transaction, function)
 
     def watch(
         self, prefix: Data = "", *, since: str = "now", all_changes: bool = False, cursors: bool = False
@@ -176,6 +182,14 @@ class AsyncKeyspace:
         """
         return AsyncLock(self._state, self._name, to_text(key), to_seconds(ttl), to_seconds(wait))
 
+    async def _get_for_transaction(self, key: str) -> Entry | None:
+        """Asks for the deadline until a node has said that the cluster keeps TTLs. Later reads can be joined."""
+        cluster = self._state.cluster
+        entry = await self._send(Get(key) if cluster.keeps_ttls else GetWithDeadline(key))
+        if isinstance(entry, EntryWithDeadline) and entry.cluster_keeps_ttls:
+            cluster.keeps_ttls = True
+        return entry
+
     async def _send(self, operation: Operation, idempotency_key: str = "", *, stale: bool = False) -> Entry | None:
         """Returns None for a missing key."""
         if idempotency_key and not _IDEMPOTENCY_KEY.fullmatch(idempotency_key):
@@ -185,7 +199,8 @@ class AsyncKeyspace:
             if defect := find_defect(operation):
                 raise defect
             headers = cluster.headers_of_hook()
-            if cluster.join_calls and not (stale or idempotency_key or headers):  # a line can have none of these
+            needs_own_request = stale or idempotency_key or headers or isinstance(operation, GetWithDeadline)
+            if cluster.join_calls and not needs_own_request:
                 return await local.joiner_of(self._name).send(operation)
             call = to_call(operation, self._name)
             call.caller_headers = trace_headers() | headers

@@ -36,6 +36,7 @@ class Cluster:
         has_tls = any([endpoint.has_tls for endpoint in self.endpoints])
         self.tls = Credential(config.ca_file, config.ca, parse_cas) if has_tls else None
         self.tls_name = config.tls_name
+        self.keeps_ttls = False  # until a node has said that all nodes take `keep_ttl`
         self._turns = itertools.count(random.randrange(len(self.endpoints)))
 
     def headers_of_hook(self) -> dict[str, str]:

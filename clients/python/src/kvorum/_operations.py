@@ -45,6 +45,15 @@ class Entry:
 
 
 @dataclass(frozen=True)
+class EntryWithDeadline(Entry):
+    """The result of a `GetWithDeadline`."""
+
+    deadline: str = ""
+    """Empty unless the node has told it."""
+    cluster_keeps_ttls: bool = False
+
+
+@dataclass(frozen=True)
 class Operation:
     """A line of `batch` or `atomic`. The subclasses take the arguments of the keyspace's methods."""
 
@@ -66,6 +75,10 @@ class Get(Operation):
     kind = "get"
 
 
+class GetWithDeadline(Get):
+    """Also asks for the key's deadline, and whether the cluster keeps TTLs. A line of a batch can't do that."""
+
+
 class Check(Operation):
     """Makes an atomic batch fail unless its condition holds."""
 
@@ -82,6 +95,15 @@ class Put(Operation):
     value: Data
     _: KW_ONLY
     ttl: Seconds | None = None
+    keep_ttl: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
+class PutWithDeadline(Put):
+    """Keeps a TTL in a cluster that refuses `keep_ttl`. Only an atomic batch takes it."""
+
+    milliseconds_left: int | None
+    if_deadline: str
 
 
 @dataclass(frozen=True)
@@ -115,7 +137,9 @@ def find_defect(operation: Operation) -> Failure | None:
         return refusal(f"the value has {size} bytes, and the limit is {_MAX_VALUE_BYTES}", 413, "body-too-large")
     if operation.is_write and "ifMatch" in options and "ifNoneMatch" in options:
         return refusal("if_absent excludes if_match and if_exists", 400, "bad-header")
-    if ttl != "none" and int(ttl.removesuffix("ms")) not in _TTL_MILLISECONDS:
+    if isinstance(operation, Put) and operation.keep_ttl and operation.ttl is not None:
+        return refusal("keep_ttl excludes ttl", 400, "bad-parameter")
+    if ttl not in ("none", "keep") and int(ttl.removesuffix("ms")) not in _TTL_MILLISECONDS:
         return refusal("a TTL is from a second to 3650 days", 400, "bad-parameter")
     if isinstance(operation, Touch) and "ttl" not in options:
         return refusal("a touch needs a TTL", 400, "bad-parameter")
@@ -145,13 +169,22 @@ def to_call(operation: Operation, keyspace: str) -> Call:
             call.query["add" if name == "by" else name] = value
     if isinstance(operation, Put):
         call.body = to_bytes(operation.value)
+    if isinstance(operation, GetWithDeadline):
+        call.headers["Kvorum-Want-Deadline"] = "true"
     return call
 
 
 def to_line(operation: Operation) -> bytes:
     value = _member("value", operation.value) if isinstance(operation, Put) else {}
     members = {"op": operation.kind} | _member("key", operation.key) | value | _options(operation)
+    if isinstance(operation, PutWithDeadline):
+        return _JSON.encode(members | _deadline_members(operation)).encode() + b"\n"
     return _JSON.encode(members).encode() + b"\n"
+
+
+def _deadline_members(put: PutWithDeadline) -> dict[str, str | int]:
+    members: dict[str, str | int] = {"ifDeadline": put.if_deadline} if put.if_deadline else {}
+    return members | ({"ttlMs": put.milliseconds_left} if put.milliseconds_left else {"ttl": "none"})
 
 
 def _member(name: str, data: Data) -> dict[str, str]:
@@ -169,6 +202,8 @@ def _options(operation: Operation) -> dict[str, str]:
         options["ifNoneMatch"] = "*"
     if isinstance(operation, Put | Touch | Add) and operation.ttl is not None:
         options["ttl"] = "none" if operation.ttl == math.inf else f"{round(to_seconds(operation.ttl) * 1000)}ms"
+    elif isinstance(operation, Put) and operation.keep_ttl:
+        options["ttl"] = "keep"
     if isinstance(operation, Add):
         numbers = {"by": operation.by, "min": operation.min, "max": operation.max}
         options |= {name: str(operator.index(number)) for name, number in numbers.items() if number is not None}
@@ -177,7 +212,11 @@ def _options(operation: Operation) -> dict[str, str]:
 
 def entry_of_answer(operation: Operation, answer: Answer) -> Entry:
     etag, ttl = answer.etag_of_success(operation.kind), answer.headers.get("kvorum-ttl-ms")
-    return Entry(to_text(operation.key), answer.body, etag, int(ttl) / 1000 if ttl else None)
+    key, seconds = to_text(operation.key), int(ttl) / 1000 if ttl else None
+    if isinstance(operation, GetWithDeadline):
+        deadline = answer.headers.get("kvorum-deadline", "")
+        return EntryWithDeadline(key, answer.body, etag, seconds, deadline, "kvorum-keeps-ttl" in answer.headers)
+    return Entry(key, answer.body, etag, seconds)
 
 
 def entry_of_row(row: Row) -> Entry:

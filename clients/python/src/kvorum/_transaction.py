@@ -11,7 +11,20 @@ from ._errors import LockLostError, NotDoneError, OutcomeUnknownError
 from ._failure import Failure
 from ._interrupts import find_interrupt
 from ._lock import AsyncLock
-from ._operations import ANY, NO_ETAG, Check, Data, Delete, Entry, Operation, Put, to_bytes, to_text
+from ._operations import (
+    ANY,
+    NO_ETAG,
+    Check,
+    Data,
+    Delete,
+    Entry,
+    EntryWithDeadline,
+    Operation,
+    Put,
+    PutWithDeadline,
+    to_bytes,
+    to_text,
+)
 from ._state import ClientState
 
 Read = Callable[[str], Awaitable[Entry | None]]
@@ -31,6 +44,7 @@ class AsyncTransaction:
         self._get = get
         self._is_over = False
         self._reads: dict[str, Entry | None] = {}
+        self._read_times: dict[str, float] = {}
         self._locks: dict[str, Operation] = {}
         self._writes: dict[str, Operation] = {}
 
@@ -41,8 +55,9 @@ class AsyncTransaction:
         entry = await self._read(to_text(key))
         return entry.value if entry else None
 
-    def put(self, key: Data, value: Data, *, ttl: Seconds | None = None) -> None:
-        self._write(Put(key, to_bytes(value), ttl=ttl))
+    def put(self, key: Data, value: Data, *, ttl: Seconds | None = None, keep_ttl: bool = False) -> None:
+        """Without `ttl`, a key that the function has read keeps its TTL. Any other key does so with `keep_ttl`."""
+        self._write(Put(key, to_bytes(value), ttl=ttl, keep_ttl=keep_ttl))
 
     def delete(self, key: Data) -> None:
         """The key need not exist."""
@@ -60,6 +75,7 @@ class AsyncTransaction:
             if entry and not entry.etag:
                 raise NotDoneError(NO_ETAG)
             self._reads.setdefault(key, entry)  # another task may have read it meanwhile
+            self._read_times.setdefault(key, time.monotonic())
         return self._reads[key]
 
     def _write(self, operation: Operation) -> None:
@@ -83,10 +99,7 @@ class AsyncTransaction:
     async def _commit(self, writes: dict[str, Operation]) -> Failure | None:
         if not writes and not self._locks and len(self._reads) < 2:
             return None  # a single read is of one moment
-        checked = {
-            key: replace(writes.get(key, Check(key)), if_match=entry.etag if entry else ANY, if_absent=not entry)
-            for key, entry in self._reads.items()
-        }
+        checked = {key: self._if_unchanged(key, writes.get(key, Check(key))) for key in self._reads}
         in_order = [each for _, each in sorted((writes | checked).items())]  # so rivals fail at one key
         try:
             await send_atomic(self._state.local().sender, self._keyspace, [*self._locks.values(), *in_order])
@@ -97,6 +110,21 @@ class AsyncTransaction:
                 raise LockLostError(f"the lock {failure.key!r} is lost") from None
             return failure
         return None
+
+    def _if_unchanged(self, key: str, operation: Operation) -> Operation:
+        """Returns the operation on the condition that the key is as it was read."""
+        entry = self._reads[key]
+        if isinstance(operation, Put) and operation.ttl is None:
+            operation = self._keeping_ttl(operation, entry) if entry else replace(operation, keep_ttl=False)
+        return replace(operation, if_match=entry.etag if entry else ANY, if_absent=not entry)
+
+    def _keeping_ttl(self, put: Put, entry: Entry) -> Put:
+        """In an older cluster the put sets the time that is left. Its deadline check guards against a later touch."""
+        if not isinstance(entry, EntryWithDeadline) or entry.cluster_keeps_ttls:
+            return replace(put, keep_ttl=True)
+        passed = time.monotonic() - self._read_times[entry.key]
+        left = max(1, round((entry.ttl - passed) * 1000)) if entry.ttl else None
+        return PutWithDeadline(put.key, put.value, milliseconds_left=left, if_deadline=entry.deadline)
 
 
 def _may_have_written(error: BaseException | None) -> bool:

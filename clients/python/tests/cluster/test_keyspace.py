@@ -56,6 +56,17 @@ def test_conditions_ttls_and_counters(shop, key):
     assert [shop.delete(key), shop.delete(key), shop.touch(key, 9)] == [True, False, False]
 
 
+def test_a_put_and_a_transaction_keep_a_ttl(key):
+    with kvorum.Client(CONFIG) as client:
+        shop = client.keyspace("default")
+        shop.put(key, "a", ttl=3600)
+        shop.put(key, "b", keep_ttl=True)
+        for _ in range(2):  # the first run learns that the cluster keeps TTLs
+            shop.transact(lambda tx: tx.put(key, tx.get(key) + b"+"))
+        assert shop.get(key).text == "b++"
+        assert 3000 < shop.get(key).ttl <= 3600
+
+
 def test_a_leaderless_keyspace_takes_concurrent_calls(connect, key):
     carts = connect(CONFIG, "carts")
     keys = [f"{key}{i}" for i in range(200)]

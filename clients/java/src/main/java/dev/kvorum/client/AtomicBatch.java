@@ -64,7 +64,7 @@ public final class AtomicBatch {
   /**
    * Adds a put.
    *
-   * @param options {@link Option#ttl}, {@link Option#noTtl}
+   * @param options {@link Option#ttl}, {@link Option#noTtl}, {@link Option#keepTtl}
    */
   public AtomicBatch put(String key, String value, Option... options) {
     return put(utf8(key), utf8(value), options);

@@ -1,5 +1,6 @@
 package dev.kvorum.client;
 
+import dev.kvorum.client.KeyspaceCalls.Begun;
 import dev.kvorum.client.call.Repetition;
 import dev.kvorum.client.http.Request;
 import java.nio.charset.StandardCharsets;
@@ -17,25 +18,34 @@ record AtomicCall(List<Operation> operations, List<Reply> replies, boolean isCom
   private static final int NOT_DONE = 424;
 
   static AtomicCall send(Dispatcher dispatcher, List<Operation> operations, Option... options) {
-    KeyspaceCalls calls = dispatcher.calls();
     if (operations.isEmpty()) {
       return new AtomicCall(operations, List.of(), true);
     }
     CallOptions checked =
         CallOptions.of(
             "commit", List.of(Option.Kind.TIMEOUT, Option.Kind.IDEMPOTENCY_KEY), options);
-    boolean isWrite = operations.stream().anyMatch(Operation::isWrite);
+    Begun begun = dispatcher.calls().begin("atomic", hasWrite(operations), checked);
+    return send(dispatcher, operations, begun, checked);
+  }
+
+  static AtomicCall send(
+      Dispatcher dispatcher, List<Operation> operations, Begun begun, CallOptions checked) {
+    KeyspaceCalls calls = dispatcher.calls();
     Request request = BatchLines.request(calls.keyspace(), operations).withParameter("atomic=true");
     return calls.fetch(
-        calls.begin("atomic", isWrite, checked),
+        begun,
         checked.addTo(request),
-        isWrite ? checked.repetition() : Repetition.ALWAYS,
+        hasWrite(operations) ? checked.repetition() : Repetition.ALWAYS,
         dispatcher.routeOfAtomic(operations),
         response ->
             new AtomicCall(
                 operations,
                 BatchLines.read(response, operations.size(), new ArrayList<>()),
                 response.status() == 200));
+  }
+
+  private static boolean hasWrite(List<Operation> operations) {
+    return operations.stream().anyMatch(Operation::isWrite);
   }
 
   static List<Optional<Entry>> get(Dispatcher dispatcher, byte[]... keys) {

@@ -58,7 +58,9 @@ final class BatchLines {
       appendText(lines, "ifDeadline", condition.ifDeadline.get());
     }
     for (Option option : operation.options().all()) {
-      if (CallOptions.OF_LINE.contains(option.kind)) {
+      if (option.kind == Option.Kind.TIME_LEFT) {
+        lines.append(",\"ttlMs\":").append(option.number);
+      } else if (CallOptions.OF_LINE.contains(option.kind)) {
         appendText(
             lines,
             option.kind == Option.Kind.TTL_IF_NONE ? "ttlIfNone" : option.kind.parameter,
@@ -110,6 +112,7 @@ final class BatchLines {
           row.hasBytes("value") ? row.bytes("value") : NOTHING,
           row.ttl(),
           Optional.empty(),
+          false,
           Optional.empty(),
           Optional.empty());
     }

@@ -69,6 +69,14 @@ final class CallOptions {
     return find(kind).isPresent();
   }
 
+  boolean keepsTtl() {
+    return options.contains(Option.keepTtl());
+  }
+
+  boolean setsTtl() {
+    return has(Kind.TTL) && !keepsTtl();
+  }
+
   private long number(Kind kind, long otherwise) {
     Optional<Option> option = find(kind);
     return option.isPresent() ? option.get().number : otherwise;
@@ -105,8 +113,9 @@ final class CallOptions {
             case MIN -> option.number <= number(Kind.MAX, Long.MAX_VALUE);
             case TTL, TTL_IF_NONE ->
                 option.text.equals("none")
+                    || option.text.equals("keep")
                     || (option.number >= TTL_MIN.toMillis() && option.number <= TTL_MAX.toMillis());
-            case CONSISTENCY, MAX_STALENESS, R, W, EXPLAIN, IDEMPOTENCY_KEY -> false;
+            case TIME_LEFT, CONSISTENCY, MAX_STALENESS, R, W, EXPLAIN, IDEMPOTENCY_KEY -> false;
           };
       if (!fits) {
         return false;

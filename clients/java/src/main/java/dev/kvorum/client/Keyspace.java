@@ -68,8 +68,9 @@ public final class Keyspace {
    * Writes a key. When it returns, a majority of the replicas has the write on disk, unless {@link
    * Option#w} asks for fewer.
    *
-   * @param options {@link Option#ttl}, {@link Option#noTtl}, {@link Option#w}, {@link
-   *     Option#timeout}, {@link Option#idempotencyKey}, {@link Option#atLeastOnce}
+   * @param options {@link Option#ttl}, {@link Option#noTtl}, {@link Option#keepTtl}, {@link
+   *     Option#w}, {@link Option#timeout}, {@link Option#idempotencyKey}, {@link
+   *     Option#atLeastOnce}
    * @return the new version
    */
   public Version put(String key, String value, Option... options) {
@@ -112,8 +113,8 @@ public final class Keyspace {
    *
    * @param next gets the value, or nothing if there is no such key. It may run several times; an
    *     exception of it ends the call.
-   * @param options {@link Option#ttl}, {@link Option#noTtl}, {@link Option#timeout}. As with a put,
-   *     an earlier TTL doesn't stay.
+   * @param options {@link Option#ttl}, {@link Option#noTtl}, {@link Option#timeout}. Without the
+   *     first two, an existing key keeps its TTL.
    * @return what was written, without its TTL
    * @throws NotDoneException also if the value is no UTF-8, and the result keeps a U+FFFD that
    *     stands for its bytes

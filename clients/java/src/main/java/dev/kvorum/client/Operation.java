@@ -65,6 +65,13 @@ record Operation(
     if (options.has(TTL) && options.has(TTL_IF_NONE)) {
       throw new IllegalArgumentException("an add takes either 'ttl' or 'ttl if none'");
     }
+    if (type != Type.PUT && options.keepsTtl()) {
+      throw new IllegalArgumentException("'keep ttl' is an option of put, not of " + type.word);
+    }
+  }
+
+  Operation with(Condition other, CallOptions otherOptions) {
+    return new Operation(type, key, value, by, other, otherOptions);
   }
 
   static Operation get(byte[] key, Option... options) {

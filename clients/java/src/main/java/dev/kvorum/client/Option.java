@@ -14,6 +14,8 @@ import java.util.function.Consumer;
  * Immutable.
  */
 public final class Option {
+  private static final Option KEEP_TTL = new Option(Kind.TTL, "keep");
+
   final Kind kind;
 
   /** As it is sent. */
@@ -29,6 +31,7 @@ public final class Option {
   enum Kind {
     TTL("ttl"),
     TTL_IF_NONE("ttl-if-none"),
+    TIME_LEFT("ttl"),
     MIN("min"),
     MAX("max"),
     CONSISTENCY("consistency"),
@@ -64,7 +67,8 @@ public final class Option {
 
   /**
    * For a put: the key expires after this time, from 1 s to 3650 days. A put without it removes an
-   * earlier TTL. For an add it counts only if the add makes the key.
+   * earlier TTL; {@link #keepTtl} prevents that. For an add it counts only if the add makes the
+   * key.
    */
   public static Option ttl(Duration ttl) {
     return new Option(Kind.TTL, millis(ttl) + "ms", millis(ttl));
@@ -82,6 +86,21 @@ public final class Option {
   /** For a put or an add: the key never expires, even if its keyspace has a default TTL. */
   public static Option noTtl() {
     return new Option(Kind.TTL, "none");
+  }
+
+  /**
+   * For a put: an existing key keeps its time of expiry, or stays permanent. A key that the put
+   * makes gets the default TTL of its keyspace. Clusters below feature level 8 refuse the call.
+   */
+  public static Option keepTtl() {
+    return KEEP_TTL;
+  }
+
+  /** The rest of a key's life. A line of a batch takes any number, a request only a valid TTL. */
+  static Option timeLeft(long millis) {
+    long valid =
+        Math.max(CallOptions.TTL_MIN.toMillis(), Math.min(millis, CallOptions.TTL_MAX.toMillis()));
+    return new Option(Kind.TIME_LEFT, valid + "ms", millis);
   }
 
   /** For an add: it changes nothing if the result would be below this. */

@@ -15,6 +15,8 @@ import java.util.OptionalLong;
  * give the results of the public calls.
  *
  * @param deadline of the key, if a read has asked for it and the cluster can check it
+ * @param clusterKeepsTtls whether the node has told such a read that all nodes take {@code
+ *     ttl=keep}
  * @param problem empty for a success
  */
 record Reply(
@@ -23,6 +25,7 @@ record Reply(
     byte[] value,
     Optional<Duration> ttl,
     Optional<String> deadline,
+    boolean clusterKeepsTtls,
     Optional<Duration> staleness,
     Optional<Failure.Answered> problem) {
   private static final int CREATED = 201;
@@ -35,6 +38,7 @@ record Reply(
           response.bytes(),
           millis(response.header("Kvorum-Ttl-Ms")),
           response.header("Kvorum-Deadline"),
+          response.header("Kvorum-Keeps-Ttl").isPresent(),
           staleness(response),
           Optional.empty());
     } catch (NumberFormatException unreadable) {
@@ -49,6 +53,7 @@ record Reply(
         new byte[0],
         millis(problem.ttlMillis()),
         Optional.empty(),
+        false,
         Optional.empty(),
         Optional.of(problem));
   }

@@ -23,18 +23,10 @@ public final class Transaction {
   private static final int KEYS_MAX = 512;
 
   private final Function<byte[], Reply> reader;
-  private final Map<byte[], Read> reads = new TreeMap<>(Arrays::compareUnsigned);
+  private final Map<byte[], KeyRead> reads = new TreeMap<>(Arrays::compareUnsigned);
   private final Map<byte[], Operation> writes = new TreeMap<>(Arrays::compareUnsigned);
   private int keys;
   private boolean isOver;
-
-  private record Read(Optional<Entry> entry, Optional<String> deadline) {
-    /** Renewals of a lease don't disturb a function that ignores its TTL. */
-    Condition unchanged() {
-      return Condition.unchanged(entry)
-          .withDeadline(entry.filter(Entry::isTtlRead).isPresent() ? deadline : Optional.empty());
-    }
-  }
 
   Transaction(Function<byte[], Reply> reader) {
     this.reader = reader;
@@ -62,9 +54,10 @@ public final class Transaction {
   }
 
   /**
-   * Writes a key at the commit. The last write of a key counts.
+   * Writes a key at the commit. The last write of a key counts. A key that the function has read
+   * keeps its TTL, unless an option sets one. Any other key is replaced as by {@link Keyspace#put}.
    *
-   * @param options {@link Option#ttl}, {@link Option#noTtl}
+   * @param options {@link Option#ttl}, {@link Option#noTtl}, {@link Option#keepTtl}
    */
   public Transaction put(String key, String value, Option... options) {
     return put(utf8(key), utf8(value), options);
@@ -91,14 +84,14 @@ public final class Transaction {
     return write(Operation.delete(key, always()));
   }
 
-  private Read read(byte[] key) {
+  private KeyRead read(byte[] key) {
     countKey();
     Reply reply = reader.apply(key);
     Optional<Entry> found = reply.entry(key);
     if (found.isPresent() && !found.get().version().isKnown()) {
       throw new NotDoneException("transact", new CallFailedException("a proxy removes the ETag"));
     }
-    return new Read(found, reply.deadline());
+    return new KeyRead(found, reply, reply.clusterKeepsTtls(), System.nanoTime());
   }
 
   private Transaction write(Operation operation) {
@@ -148,16 +141,8 @@ public final class Transaction {
 
   /** A check beside it would count the key's value twice towards the limit of a batch. */
   private Operation ifUnchanged(Operation write) {
-    Read found = reads.get(write.key());
-    return found == null
-        ? write
-        : new Operation(
-            write.type(),
-            write.key(),
-            write.value(),
-            write.by(),
-            found.unchanged(),
-            write.options());
+    KeyRead found = reads.get(write.key());
+    return found == null ? write : found.ifUnchanged(write);
   }
 
   /** The batch that shows that its reads are of one moment, as a single read always is. */

@@ -168,6 +168,6 @@ final class TransactionLoop<T> {
 
   private Reply read(byte[] key) {
     Operation get = Operation.get(key, options);
-    return dispatcher.run(get, calls.begin(get).withHeader("Kvorum-Want-Deadline", "true"));
+    return dispatcher.run(get, KeyRead.askingForDeadline(calls.begin(get)));
   }
 }

@@ -1,5 +1,7 @@
 package dev.kvorum.client;
 
+import static dev.kvorum.client.Condition.always;
+
 import dev.kvorum.client.KeyspaceCalls.Begun;
 import dev.kvorum.client.call.Backoff;
 import dev.kvorum.client.call.CallFailedException;
@@ -14,9 +16,14 @@ import java.util.function.Function;
  * starve.
  */
 final class UpdateLoop {
+  private static final int ATOMIC_BYTES_MAX = 1 << 20;
+
   private final KeyspaceCalls calls;
   private final Dispatcher dispatcher;
   private final KeyLocks locks = new KeyLocks();
+
+  /** Once a node has said so, reads no longer ask for deadlines, and so they can be joined. */
+  private volatile boolean clusterKeepsTtls;
 
   UpdateLoop(KeyspaceCalls calls, Dispatcher dispatcher) {
     this.dispatcher = dispatcher;
@@ -63,12 +70,9 @@ final class UpdateLoop {
     var backoff = new Backoff(deadlineNanos);
     Reply written;
     do {
-      Optional<Entry> old = send(get, deadlineNanos).entry(get.key());
-      if (old.isPresent() && !old.get().version().isKnown()) {
-        throw new NotDoneException("update", new CallFailedException("a proxy removes the ETag"));
-      }
-      Operation put = Operation.put(get.key(), next.apply(old), Condition.unchanged(old), options);
-      written = send(put, deadlineNanos);
+      KeyRead read = read(get, deadlineNanos);
+      Operation put = Operation.put(get.key(), next.apply(read.entry()), always(), options);
+      written = write(read.ifUnchanged(put), deadlineNanos);
       if (written.isSuccess()) {
         return Entry.of(put.key(), put.value(), written.newVersion());
       }
@@ -76,8 +80,37 @@ final class UpdateLoop {
     throw written.notDone("the update of a key that others keep changing");
   }
 
-  private Reply send(Operation operation, long deadlineNanos) {
-    return dispatcher.run(
-        operation, Begun.until(deadlineNanos, operation, calls.settings().callHeaders()));
+  private KeyRead read(Operation get, long deadlineNanos) {
+    boolean isKnown = clusterKeepsTtls;
+    Begun begun = begin(get, deadlineNanos);
+    Reply reply = dispatcher.run(get, isKnown ? begun : KeyRead.askingForDeadline(begun));
+    Optional<Entry> old = reply.entry(get.key());
+    if (old.isPresent() && !old.get().version().isKnown()) {
+      throw new NotDoneException("update", new CallFailedException("a proxy removes the ETag"));
+    }
+    if (reply.clusterKeepsTtls()) {
+      clusterKeepsTtls = true;
+    }
+    return new KeyRead(old, reply, isKnown || reply.clusterKeepsTtls(), System.nanoTime());
+  }
+
+  /**
+   * Only an atomic batch can check a deadline. A value that is too large for one goes unchecked.
+   */
+  private Reply write(Operation put, long deadlineNanos) {
+    if (put.condition().ifDeadline.isEmpty()) {
+      return dispatcher.run(put, begin(put, deadlineNanos));
+    }
+    if (BatchLines.bytesMax(put) > ATOMIC_BYTES_MAX) {
+      return write(
+          put.with(put.condition().withDeadline(Optional.empty()), put.options()), deadlineNanos);
+    }
+    return AtomicCall.send(dispatcher, List.of(put), begin(put, deadlineNanos), CallOptions.NONE)
+        .replies()
+        .get(0);
+  }
+
+  private Begun begin(Operation operation, long deadlineNanos) {
+    return Begun.until(deadlineNanos, operation, calls.settings().callHeaders());
   }
 }

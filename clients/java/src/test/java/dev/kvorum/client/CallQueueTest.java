@@ -128,6 +128,7 @@ class CallQueueTest {
             new byte[valueBytes],
             Optional.empty(),
             Optional.empty(),
+            false,
             Optional.empty(),
             Optional.empty());
     List<QueuedCall> batch = take();

@@ -116,6 +116,8 @@ final class SharedCaseRun implements AutoCloseable {
         case "keyed" -> shop.put("a", "5", Option.idempotencyKey("k"));
         case "add" -> assertEquals(5, shop.add("a", 1));
         case "atomic" -> shop.atomic().put("a", "5").commit();
+        case "keeping" -> shop.atomic().put("a", "5", Option.keepTtl()).commit();
+        case "transact" -> shop.transact(tx -> tx.put("a", tx.get("a").orElseThrow().text()));
         case "scan" -> shop.scan(Range.prefix("")).forEach(entry -> items.add(entry.key()));
         case "batch" -> batch(List.of("a", "b"));
         case "large batch" -> batch(List.of("a", "large", "b"));

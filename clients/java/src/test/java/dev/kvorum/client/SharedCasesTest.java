@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -89,6 +90,13 @@ class SharedCasesTest {
       assertTrue(run.asked().matches(row.path("asked").asText(".*")), why + ": " + run.asked());
       if (row.has("names")) {
         assertTrue(outcome.contains("'" + row.path("names").asText() + "'"), why + ": " + outcome);
+      }
+      if (call.equals("transact")) {
+        assertEquals("true", run.requests.get(0).header("Kvorum-Want-Deadline"), why);
+      }
+      String lastBody = run.requests.get(script.size() - 1).body();
+      for (JsonNode pattern : row.path("sends")) {
+        assertTrue(Pattern.compile(pattern.asText()).matcher(lastBody).find(), why + lastBody);
       }
       String firstWriter = run.requests.get(0).parameter("writer");
       Map.of(

@@ -46,6 +46,7 @@ class AddVerbTest {
     "add a 9223372036854775808, within 64 bits",
     "add a --max ten, --max is a whole number",
     "add a --ttl 5, --ttl takes",
+    "add a --ttl keep, --ttl takes",
     "add a --ttl-if-none none, --ttl-if-none takes",
     "add a --ttl-if-none 1m --ttl 1m, in place of --ttl",
     "add a 1 2, one argument too many",

@@ -52,6 +52,15 @@ class VerbsTest {
   }
 
   @Test
+  void aPutCanKeepTheTtl(@TempDir Path folder) throws IOException {
+    var command = new ScriptedCommand(folder);
+
+    assertEquals(
+        List.of("PUT /kv/default/a?ttl=keep"),
+        command.requests(0, "put a x --ttl keep", ScriptedServer.response(200, "", "ETag: \"7\"")));
+  }
+
+  @Test
   void emptyEnvironmentCountsAsNone() {
     var source = new EndpointSource("--endpoints", "KVORUM_ENDPOINTS", store.url());
     assertEquals(

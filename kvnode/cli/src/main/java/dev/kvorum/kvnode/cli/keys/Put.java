@@ -33,6 +33,7 @@ import picocli.CommandLine.Parameters;
       "  kv put greeting hi --if-match 12      only if it is still that version",
       "  kv put lock me --if-absent            only if there is no such key",
       "  kv put session ada --ttl 30m          gone after half an hour",
+      "  kv put session bob --ttl keep         a new value that expires as the old one would",
       "  kv put order paid --idempotency-key order-7-paid",
       "  kv put ada tea --keyspace carts --w one    also where no majority can be reached",
       "  kv put greeting hello --explain       where the time went",
@@ -64,7 +65,9 @@ public final class Put implements Callable<Integer> {
   @Option(
       names = "--ttl",
       paramLabel = "TIME",
-      description = "How long the key lives, from 1s to 3650d. Default: for ever.")
+      description =
+          "How long the key lives, from 1s to 3650d; none: for ever; keep: as long as it would"
+              + " have. Default: the TTL of the keyspace, or for ever.")
   private Optional<String> ttl = Optional.empty();
 
   @Mixin private WriteOptions writeOptions;
@@ -86,7 +89,7 @@ public final class Put implements Callable<Integer> {
     var words = KeyAndOperand.of(arguments, base64, "A value with spaces goes in quotes.");
     Condition condition = ifAbsent ? Condition.absent() : writeOptions.condition();
     var own = new ArrayList<>(replicas.options());
-    own.addAll(WriteOptions.ttl(ttl));
+    own.addAll(WriteOptions.ttlOfPut(ttl));
     byte[] value = new ValueSource(commandEnvironment).read(words.operand());
     WriteResult result;
     try (Kvorum client = endpointOptions.client(commandEnvironment)) {

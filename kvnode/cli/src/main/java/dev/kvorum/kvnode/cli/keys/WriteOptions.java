@@ -60,12 +60,23 @@ final class WriteOptions {
 
   /** The option of a {@code --ttl}, if one is given. */
   static List<dev.kvorum.client.Option> ttl(Optional<String> text) {
+    return ttl(text, TtlText.FORM);
+  }
+
+  /** As {@link #ttl}; a put also takes {@code keep}. */
+  static List<dev.kvorum.client.Option> ttlOfPut(Optional<String> text) {
+    return text.equals(Optional.of(TtlText.KEEP))
+        ? List.of(dev.kvorum.client.Option.keepTtl())
+        : ttl(text, TtlText.FORM_OF_PUT);
+  }
+
+  private static List<dev.kvorum.client.Option> ttl(Optional<String> text, String form) {
     if (text.isEmpty()) {
       return List.of();
     }
     long millis =
         TtlText.parse(text.get())
-            .orElseThrow(() -> CommandFailedException.usage("--ttl takes " + TtlText.FORM, ""))
+            .orElseThrow(() -> CommandFailedException.usage("--ttl takes " + form, ""))
             .orElseThrow();
     return List.of(millis == 0 ? noTtl() : dev.kvorum.client.Option.ttl(Duration.ofMillis(millis)));
   }

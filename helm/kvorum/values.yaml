@@ -113,6 +113,8 @@ backup:
   keepDropped: ""
   # A Secret with the variables for S3, and KV_BACKUP_KEY to encrypt, in the cluster's namespace.
   secretName: ""
+  # true: write backups without KV_BACKUP_KEY although the newest one is encrypted. It needs a backup image of 0.8.0 or later.
+  plain: false
   # For a store with a private CA: a ConfigMap that has it as ca.crt, in the cluster's namespace.
   # It needs a backup image of 0.3.0 or later.
   caConfigMap: ""

@@ -12,7 +12,7 @@
   {{- if eq (include "kvorum.cluster.existing" $ | fromJson | dig "spec" "backup" "schedule" "") "0 2 * * *" }}
     {{- $_ := set $spec "schedule" "0 2 * * *" }}
   {{- end }}
-  {{- range $name, $value := merge (dict "imagePullSecrets" $.Values.operator.imagePullSecrets) (pick . "schedule" "incrementSchedule" "timeZone" "keep" "keepDropped" "suspend" "image") }}
+  {{- range $name, $value := merge (dict "imagePullSecrets" $.Values.operator.imagePullSecrets) (pick . "schedule" "incrementSchedule" "timeZone" "keep" "keepDropped" "plain" "suspend" "image") }}
     {{- if $value }}{{ $_ := set $spec $name $value }}{{ end }}
   {{- end }}
   {{- /* A CRD takes a quantity as a whole number or as text, so 0.5 needs quotes. */}}
@@ -45,7 +45,7 @@
         {{- fail (printf "\n\nthe installed CRD of KVCluster has no spec.%s, and crd.install is false: apply manifests/00-*.yaml first" $field) }}
       {{- end }}
       {{- $known := dig "schema" "openAPIV3Schema" "properties" "spec" "properties" $field "properties" dict . }}
-      {{- range $member, $_ := pick ($value | default dict) "incrementSchedule" "timeZone" "keepDropped" "before" }}
+      {{- range $member, $_ := pick ($value | default dict) "incrementSchedule" "timeZone" "keepDropped" "plain" "before" }}
         {{- if not (hasKey $known $member) }}
           {{- fail (printf "\n\nthe installed CRD of KVCluster has no spec.%s.%s, and crd.install is false: apply manifests/00-*.yaml first" $field $member) }}
         {{- end }}

@@ -9,7 +9,7 @@ words=() roles=()
 # Every other long option of kv takes a value, which may look like an option of the plugin.
 switches=' --abort --all --count --dry-run --explain --fence-only --filled --force --forget-options --from-survivors --help --if-absent
   --ignore-newer-backup --incomplete --increments --json --keys-only --latest --lost --no-open --no-quoting --no-wait --none --overwrite
-  --quoting --replace --restart-ttls --reverse --snapshot --stream --watch --yes '
+  --plain --quoting --replace --restart-ttls --reverse --snapshot --stream --watch --yes '
 
 # kubectl's options for identity and connection, but for --cluster. Of kv's verbs only 'backup restore' has one of these names, --as, and
 # the plugin calls that --into.

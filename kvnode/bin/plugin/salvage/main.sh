@@ -42,6 +42,8 @@ Your decisions. The command stops and names the option when it needs one.
       --without-keyspace=NAME,...
                                Accept that these keyspaces can't be salvaged, such as dropped ones.
       --ignore-newer-backup    Restore the volumes although a regular backup has newer writes.
+      --plain                  Save the volumes without a key, although the cluster's backups in
+                                 the target are encrypted. Give it to each run.
       --prefer=ID              Take this volume's backup where the volumes can't prove which copy of
                                  a shard is newer. It may be repeated.
       --restore=ID             Begin the new cluster with this regular backup in place of the volumes.
@@ -154,7 +156,7 @@ take_options() {
   take_decisions
   read_salvage_pod_settings
   take_pod_options
-  refuse_words_except --dry-run --yes --incomplete --ignore-newer-backup --forget-options
+  refuse_words_except --dry-run --yes --incomplete --ignore-newer-backup --plain --forget-options
 }
 
 # The decisions of this run. Those of earlier runs are in the record, and end when a node runs again.

@@ -65,6 +65,7 @@ salvage_spec() {
   local scratch=/tmp mounts=$node_mount written=${claim:+data} volumes
   local arguments='backup, salvage, --skip-empty, --id-file, /dev/termination-log, --data, /node/kvorum'
   volumes=$(node_volume "$1")
+  if has --plain; then arguments+=', --plain'; fi
   if [ -n "$scratch_claim" ]; then
     scratch=/scratch/copies written+=' scratch'
     mounts+=', {name: scratch, mountPath: /scratch}'

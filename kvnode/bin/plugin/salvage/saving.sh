@@ -21,6 +21,8 @@ save_volume() {
   case $pod_exit_code:$pod_result in
     :*) check_volume_is_the_obstacle "$1"; return ;;
     0:empty | 0:[0-9]*) volume_outcomes[$1]=$pod_result ;;
+    8:*) fail 3 "$name is not salvaged, because the backups in $(describe_target) are encrypted, and the pod has no key" \
+      'Name a Secret that has KV_BACKUP_KEY with --secret. To save the volumes without encryption, add --plain.' ;;
   esac
   [ -n "${volume_outcomes[$1]}" ] ||
     fail_in_pod "$name is not salvaged" "If the volume itself can't be read, add --leave-out=$name to go on without its data."

@@ -36,6 +36,9 @@ public record BackupSpec(
             "The last backup of a dropped or replaced keyspace is deleted once it is this much older than all kept backups, as 30d. Needs a backup image from 0.6.0 on. Without: never.")
         @Size(max = 5)
         String keepDropped,
+    @JsonPropertyDescription(
+            "True: write backups without KV_BACKUP_KEY although the newest one is encrypted. Needs a backup image from 0.8.0 on. Without: the Jobs fail in that case.")
+        Boolean plain,
     @JsonPropertyDescription("No scheduled backup or increment starts while this is true.")
         @Default("false")
         Boolean suspend,

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /**
  * The CronJobs and the user of {@code spec.backup}. Those of full backups have the names that the
@@ -91,10 +90,12 @@ public final class BackupObjects {
       KVCluster cluster, JobPod.Purpose purpose, String schedule, String... options) {
     BackupSpec backup = cluster.getSpec().backup();
     JobPod pod = new JobPod(cluster, purpose, backup.target(), USER);
-    PodTemplateSpec template =
-        pod.template(
-            Stream.concat(Stream.of("backup", "create", "--to", pod.place()), Stream.of(options))
-                .toList());
+    List<String> arguments = new ArrayList<>(List.of("backup", "create", "--to", pod.place()));
+    arguments.addAll(List.of(options));
+    if (Boolean.TRUE.equals(backup.plain())) {
+      arguments.add("--plain");
+    }
+    PodTemplateSpec template = pod.template(arguments);
     return new CronJobBuilder()
         .withMetadata(metadata(cluster, cronJobName(cluster, purpose)))
         .editMetadata()

@@ -63,6 +63,15 @@ class BackupObjectsTest {
   }
 
   @Test
+  void jobAsksForAPlainBackup() {
+    PodSpec pod = template("backup: {plain: true, target: {url: 's3://b'}}").getSpec();
+
+    assertEquals(
+        "backup create --to s3://b --keep 14 --plain",
+        String.join(" ", pod.getContainers().getFirst().getArgs()));
+  }
+
+  @Test
   void jobAsksForServerSideEncryption() {
     PodSpec pod =
         template(

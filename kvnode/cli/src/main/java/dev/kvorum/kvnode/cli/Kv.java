@@ -82,7 +82,7 @@ import picocli.CommandLine.Spec;
       "            3 refused or unreachable, 4 a write's outcome is unknown,",
       "            5 done, but the output could not be written, 6 a lock was lost,",
       "            7 a user or a token was changed, but not all nodes have confirmed it;",
-      "            8 a recorded restore was refused, and a repeat would be refused too."
+      "            8 a backup or a restore was refused, and a repeat would be refused too."
     })
 public final class Kv implements Runnable {
 

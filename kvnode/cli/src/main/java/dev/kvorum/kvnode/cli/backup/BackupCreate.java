@@ -81,6 +81,7 @@ final class BackupCreate implements Callable<Integer> {
           "Bytes that are read from the nodes in a second. Default: 50Mi, and no limit while the cluster is idle.")
   private Optional<Long> bandwidth = Optional.empty();
 
+  @Mixin private PlainOption plain;
   @Mixin private AdminTarget target;
   @Mixin private Output output;
   @Mixin private HelpOption help;
@@ -113,6 +114,7 @@ final class BackupCreate implements Callable<Integer> {
   }
 
   private void create(BackupRepository repository) throws IOException, DamagedBackupException {
+    plain.refuseBesideKey(repository);
     PrintStream err = commandEnvironment.err();
     var writer = new VerifiedBackupWriter(repository, version, BackupWriter.PART_BYTES, err);
     if (!isIncremental) {
@@ -120,13 +122,12 @@ final class BackupCreate implements Callable<Integer> {
     }
     Optional<Manifest> made;
     try (var admin = new BackupClient(target, commandEnvironment)) {
-      made =
-          isIncremental
-              ? new IncrementWriter(writer, admin, bandwidth).make(keyspaces)
-              : Optional.of(
-                  writer.make(
-                      checkDate(ClusterCut.make(admin, keyspaces, bandwidth, err), Instant.now()),
-                      Manifest.CUT));
+      if (isIncremental) {
+        made = new IncrementWriter(writer, admin, bandwidth, plain).make(keyspaces);
+      } else {
+        CutSource cut = checkDate(ClusterCut.make(admin, keyspaces, bandwidth, err), Instant.now());
+        made = Optional.of(writer.make(plain.checked(cut, repository, keyspaces), Manifest.CUT));
+      }
     }
     if (made.isPresent()) {
       BackupSummary.printVerified(
@@ -161,7 +162,7 @@ final class BackupCreate implements Callable<Integer> {
                   warnings.accept(
                       "%s is from the future: check the clocks. If its date is wrong, delete %s once you need no increment that builds on it"
                           .formatted(point.name().describe(), point.name().path(""))));
-      if (repository.key().isEmpty() && catalog.hasEncrypted(made.cluster())) {
+      if (repository.key().isEmpty() && !plain.isGiven() && catalog.hasEncrypted(made.cluster())) {
         warnings.accept(
             "this %s is not encrypted, but others there are: is the key missing?"
                 .formatted(made.kind()));

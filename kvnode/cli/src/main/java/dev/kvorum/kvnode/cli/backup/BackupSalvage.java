@@ -15,6 +15,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +68,7 @@ final class BackupSalvage implements Callable<Integer> {
   private @Nullable String idFile;
 
   @Mixin private BackupLocation.To location;
+  @Mixin private PlainOption plain;
   @Mixin private Output output;
   @Mixin private HelpOption help;
 
@@ -83,6 +85,7 @@ final class BackupSalvage implements Callable<Integer> {
   private void salvage(BackupRepository repository) throws IOException, DamagedBackupException {
     PrintStream err = commandEnvironment.err();
     var paths = new FolderArguments(commandEnvironment);
+    plain.refuseBesideKey(repository);
     repository.probe();
     Path folder = paths.resolve("--data", data);
     CutSource disk;
@@ -108,7 +111,7 @@ final class BackupSalvage implements Callable<Integer> {
     }
     Manifest manifest =
         new VerifiedBackupWriter(repository, node.version(), BackupWriter.PART_BYTES, err)
-            .make(disk, Manifest.SALVAGE);
+            .make(plain.checked(disk, repository, List.of()), Manifest.SALVAGE);
     for (Manifest.Contents setAside : manifest.disk().setAside()) {
       err.println(
           "keyspace %s is saved too, but 'restore --all' leaves it out unless another disk shows that it serves"

@@ -15,7 +15,7 @@ record IncrementBase(Catalog catalog, BackupName backup, List<BackupName> increm
    * older backup is no substitute: {@link Catalog} doesn't look for new increments there.
    *
    * @param keyspaces none for all
-   * @param key without one, it fails at an encrypted backup
+   * @param key without one, there is none behind an encrypted backup either
    */
   static Optional<IncrementBase> find(
       Catalog catalog, String cluster, List<String> keyspaces, Optional<BackupKey> key)
@@ -23,15 +23,17 @@ record IncrementBase(Catalog catalog, BackupName backup, List<BackupName> increm
     Optional<RestorePoint> found =
         catalog
             .backups(cluster)
+            .filter(each -> !catalog.isFuture(each.name()))
             .filter(
                 each ->
                     key.isEmpty() && each.isEncrypted()
                         || each.mayBeVerified()
-                            && !catalog.isFuture(each.name())
                             && (each.isManifestArchived()
-                                || each.matches(manifest -> covers(manifest, keyspaces))))
+                                || each.matches(manifest -> manifest.covers(keyspaces))))
             .findFirst();
-    if (found.isEmpty() || catalog.isArchived(found.get().name())) {
+    if (found.isEmpty()
+        || found.get().needsAnotherKey()
+        || catalog.isArchived(found.get().name())) {
       return Optional.empty();
     }
     BackupName backup = found.get().opened().name();
@@ -43,12 +45,6 @@ record IncrementBase(Catalog catalog, BackupName backup, List<BackupName> increm
     return !increments.isEmpty() && catalog.isArchived(increments.getLast())
         ? Optional.empty()
         : Optional.of(new IncrementBase(catalog, backup, increments));
-  }
-
-  private static boolean covers(Manifest manifest, List<String> keyspaces) {
-    return !manifest.isSalvage()
-        && (manifest.allKeyspaces()
-            || !keyspaces.isEmpty() && manifest.keyspaceNames().containsAll(keyspaces));
   }
 
   /**

@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 
 /** Makes the next increment in a target, or the full backup that increments can follow. */
 record IncrementWriter(
-    VerifiedBackupWriter writer, BackupClient admin, Optional<Long> bytesPerSecond) {
+    VerifiedBackupWriter writer,
+    BackupClient admin,
+    Optional<Long> bytesPerSecond,
+    PlainOption plain) {
   /**
    * @param keyspaces none for all that have increments
    * @return empty if another run is under way
@@ -23,8 +26,9 @@ record IncrementWriter(
   Optional<Manifest> make(List<String> keyspaces) throws IOException, DamagedBackupException {
     String cluster = admin.read(AdminRoutes.CLUSTER.of()).clusterId();
     BackupRepository repository = writer.repository();
-    Optional<IncrementBase> base =
-        IncrementBase.find(repository.catalog(), cluster, keyspaces, repository.key());
+    Catalog catalog = repository.catalog();
+    plain.check(catalog, repository.key(), cluster, keyspaces);
+    Optional<IncrementBase> base = IncrementBase.find(catalog, cluster, keyspaces, repository.key());
     if (base.isEmpty()) {
       writer
           .err()

@@ -185,6 +185,16 @@ record Manifest(
     return source.equals(SALVAGE);
   }
 
+  /**
+   * Whether this is a backup of all keyspaces, or has the named ones. A salvage never counts.
+   *
+   * @param names none for all
+   */
+  boolean covers(List<String> names) {
+    return !isSalvage()
+        && (allKeyspaces() || !names.isEmpty() && keyspaceNames().containsAll(names));
+  }
+
   boolean isIncrement() {
     return source.equals(INCREMENT);
   }

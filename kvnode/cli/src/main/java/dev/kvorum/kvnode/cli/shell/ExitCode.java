@@ -19,7 +19,7 @@ public enum ExitCode {
   LOCK_LOST(6),
   /** A right was taken away, but not all nodes have confirmed it. */
   NOT_EVERYWHERE(7),
-  /** A recorded restore, or the plan of one, was refused, and a repeat would be refused too. */
+  /** A backup, a restore or its plan was refused, and a repeat would be refused too. */
   REFUSED(8);
 
   private final int number;

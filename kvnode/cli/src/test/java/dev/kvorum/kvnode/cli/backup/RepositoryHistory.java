@@ -260,7 +260,7 @@ final class RepositoryHistory implements AutoCloseable {
       Answer increment = kv("", "create", "--incremental", cluster.admin());
       check("no increment lacks the key", increment.code != 0, increment);
       Answer full = kv("", "create", cluster.admin());
-      check("a backup in the clear warns", full.err.contains("not encrypted"), full);
+      check("no backup lacks the key", full.code != 0, full);
       for (Answer each : List.of(increment, full)) {
         if (each.code == 0) {
           Directories.delete(root.resolve(cluster.id).resolve(each.json().required("id").asText()));

@@ -63,22 +63,22 @@ class CallerEnvironmentTest {
   }
 
   @Test
-  void theLauncherAddsOnlyTheToken() throws Exception {
+  void theLauncherAddsOnlyTheLocksVariables() throws Exception {
     Path kv = Files.copy(Path.of("bin/kv"), home.resolve("bin/kv"));
-    assertEquals(Set.of("KVORUM_LOCK_TOKEN"), changedVariables("bash", kv));
+    assertEquals(Set.of("KVORUM_LOCK_TOKEN", "KV_LOCK_RUN"), changedVariables("bash", kv));
   }
 
   @Test
-  void theImagesLauncherAddsOnlyTheToken() throws Exception {
+  void theImagesLauncherAddsOnlyTheLocksVariables() throws Exception {
     Path kv = Files.copy(Path.of("src/main/image/kv"), home.resolve("kv"));
-    assertEquals(Set.of("KVORUM_LOCK_TOKEN"), changedVariables("sh", kv));
+    assertEquals(Set.of("KVORUM_LOCK_TOKEN", "KV_LOCK_RUN"), changedVariables("sh", kv));
   }
 
   @Test
   void withoutProcOnlyTheVariablesOfBashDifferToo() throws Exception {
     String launcher = Files.readString(Path.of("bin/kv")).replace("/proc/", "/no-proc/");
     Path kv = Files.writeString(home.resolve("bin/kv"), launcher);
-    assertEquals(Set.of("KVORUM_LOCK_TOKEN", "PWD", "SHLVL", "_"), changedVariables("bash", kv));
+    assertEquals(Set.of("KVORUM_LOCK_TOKEN", "KV_LOCK_RUN", "PWD", "SHLVL", "_"), changedVariables("bash", kv));
   }
 
   private Set<String> changedVariables(String shell, Path kv) throws Exception {

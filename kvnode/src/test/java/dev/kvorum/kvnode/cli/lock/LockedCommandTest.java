@@ -10,8 +10,12 @@ import dev.kvorum.kvnode.JavaProcess;
 import dev.kvorum.kvnode.Main;
 import dev.kvorum.kvnode.cli.FakeKvServer;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -165,6 +170,42 @@ class LockedCommandTest {
     assertFalse(ProcessTree.hasEnded(unrelated));
   }
 
+  /** The store of this test lets no key expire, so the test itself keeps the time. */
+  @ParameterizedTest
+  @ValueSource(strings = {"kv", "group"})
+  void afterSigkillAllWorkersEndBeforeTheLockExpires(String target) throws Exception {
+    lockFrom(
+        "setsid sleep 300 >/dev/null 2>&1 & echo $!; exec \"$@\"",
+        "trap '' TERM; echo $$; env -i %s & read line; (setsid %s &); wait"
+            .formatted(WORKER, WORKER),
+        "--ttl=5s");
+    ProcessHandle unrelated = readProcess();
+    List<ProcessHandle> workers = new ArrayList<>(List.of(readProcess(), readProcess()));
+    kv.outputWriter().append("start an orphan that kv has no time to see\n").flush();
+    workers.add(readProcess());
+
+    long expiresNanos = System.nanoTime() + Duration.ofSeconds(5).toNanos();
+    kill("KILL", target.equals("group") ? -kv.pid() : kv.pid());
+
+    awaitEnd(workers, expiresNanos);
+    assertFalse(ProcessTree.hasEnded(unrelated));
+  }
+
+  @Test
+  void afterSigkillTheCommandMayCleanUp(@TempDir Path folder) throws Exception {
+    Path done = folder.resolve("done");
+    lock(
+        "exec 2>/dev/null; trap 'sleep 0.5; touch %s; exit' TERM; echo $$; while :; do sleep 0.05; done"
+            .formatted(done),
+        "--ttl=1m");
+    ProcessHandle command = readProcess();
+
+    signalKv("KILL");
+
+    awaitEnd(List.of(command), System.nanoTime() + Duration.ofSeconds(30).toNanos());
+    assertTrue(Files.exists(done));
+  }
+
   @Test
   void theLockIsHeldForAWorkerButNotForADaemon() throws Exception {
     lock("sleep 300 >/dev/null 2>&1 & echo $!; setsid " + WORKER + " & read line; exit 7");
@@ -253,6 +294,14 @@ class LockedCommandTest {
     assertTrue(kv.isAlive());
     String command = "kill -s %s -- %s".formatted(signal, target);
     assertEquals(0, new ProcessBuilder("bash", "-c", command).start().waitFor());
+  }
+
+  /** Polls, because the JDK waits for ever for a zombie that nobody reaps. */
+  private static void awaitEnd(List<ProcessHandle> processes, long deadlineNanos) {
+    while (!processes.stream().allMatch(ProcessTree::hasEnded)) {
+      assertTrue(System.nanoTime() - deadlineNanos < 0, "a worker still runs");
+      LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+    }
   }
 
   private void assertExit(int code) throws InterruptedException {

@@ -34,9 +34,9 @@ import picocli.CommandLine.Parameters;
       "Run a command while holding a lock, which only one can hold at a time.",
       "",
       "The lock is the key NAME. It is renewed while the command runs, and deleted at its end. If"
-          + " it can't be renewed, the command gets SIGTERM, and SIGKILL before another may hold"
-          + " the lock. The command finds a number in KVORUM_LOCK_TOKEN that is greater than that"
-          + " of each holder before.",
+          + " it can't be renewed, or if kv is killed, the command gets SIGTERM, and SIGKILL before"
+          + " another may hold the lock. The command finds a number in KVORUM_LOCK_TOKEN that is"
+          + " greater than that of each holder before.",
       "",
       "Exit codes: the command's own; 1 if the lock wasn't free in time; 6 if it was lost."
     },

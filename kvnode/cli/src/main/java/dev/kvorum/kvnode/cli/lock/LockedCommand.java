@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** The command that runs while a lock is held, and its workers: the processes that it starts. */
 final class LockedCommand {
@@ -24,15 +23,14 @@ final class LockedCommand {
   private static final String TOKEN = "KVORUM_LOCK_TOKEN";
   private static final Duration POLL = Duration.ofMillis(50);
   private static final int POLLS_PER_SCAN = 20;
-  private static final int KILLS_MAX = 100;
   private static final int SIGNAL_MAX = 31;
-  private static final int SHOWN_IDS_MAX = 10;
 
   private final List<String> words;
   private final Lock lock;
   private final CommandEnvironment commandEnvironment;
   private final SignalQueue signals;
   private final ProcessTree tree = new ProcessTree();
+  private final Watchdog watchdog = new Watchdog();
   private final Set<ProcessHandle> terminated = new HashSet<>();
 
   /**
@@ -57,14 +55,16 @@ final class LockedCommand {
    * @throws CommandFailedException if they were ended because the lock was at risk
    */
   int run(Workers workers) throws InterruptedException {
-    try (signals) {
+    try (signals;
+        watchdog) {
       if (commandEnvironment.ownsProcess()) {
         signals.install();
-        tree.adoptOrphans(signals::isCanary);
+        tree.adoptOrphans(child -> signals.isCanary(child) || watchdog.is(child));
       }
       ProcessBuilder builder = new ProcessBuilder(words).inheritIO();
       CallerEnvironment.restore(builder.environment());
       builder.environment().put(TOKEN, lock.token().toString());
+      builder.environment().put(AbandonedCommand.RUN_VARIABLE, watchdog.runId());
       termination = signals.poll().stream().findFirst();
       if (termination.isPresent()) {
         return termination.get().exitCode();
@@ -85,6 +85,7 @@ final class LockedCommand {
           "The command was not run.");
     }
     try {
+      watchdog.watch(List.of(), lock.timeLeft());
       return builder.start();
     } catch (IOException notStarted) {
       throw CommandFailedException.usage(String.valueOf(notStarted.getMessage()), "");
@@ -94,11 +95,12 @@ final class LockedCommand {
   private int awaitCommand(Process command) throws InterruptedException {
     tree.add(command);
     List<ProcessHandle> recipients = List.of(command.toHandle());
+    tellWatchdog(recipients);
     for (long polls = 0; !command.waitFor(POLL); polls++) {
       checkLease();
       signals.poll().forEach(signal -> forward(signal, recipients));
       if (polls % POLLS_PER_SCAN == 0) {
-        tree.scan();
+        scan();
       }
     }
     // The command may have died of a Ctrl-C that this process has yet to see.
@@ -116,12 +118,12 @@ final class LockedCommand {
         code > CaughtSignal.EXIT_BASE && code <= CaughtSignal.EXIT_BASE + SIGNAL_MAX;
     addSessionsOf(List.of(ProcessHandle.current()));
     if (wasKilled && termination.isEmpty()) {
-      addSessionsOf(tree.scan());
+      addSessionsOf(scan());
     }
     List<ProcessHandle> left = List.of();
     for (long polls = 0; ; polls++) {
       if (polls % POLLS_PER_SCAN == 0 || left.stream().anyMatch(ProcessTree::hasEnded)) {
-        tree.scan();
+        scan();
         left = tree.roots().stream().filter(this::holdsLock).toList();
         if (wasKilled || termination.isPresent()) {
           terminate(left.stream().filter(this::needsSigterm).toList());
@@ -131,7 +133,7 @@ final class LockedCommand {
         return code;
       }
       if (polls == POLLS_PER_SCAN) {
-        report("the command has ended, and the lock is held until its workers end: " + ids(left));
+        report("the command has ended, and the lock is held until its workers end: " + ProcessTree.ids(left));
       }
       checkLease();
       Thread.sleep(POLL);
@@ -146,10 +148,25 @@ final class LockedCommand {
   private void forward(CaughtSignal signal, List<ProcessHandle> recipients) {
     if (signal.isTermination()) {
       termination = Optional.of(signal);
-      addSessionsOf(tree.scan());
+      addSessionsOf(scan());
     }
     boolean isForAll = signal.isTermination() && !signal.wentToGroup();
-    (isForAll ? tree.scan() : recipients).forEach(signal::forwardTo);
+    (isForAll ? scan() : recipients).forEach(signal::forwardTo);
+  }
+
+  private List<ProcessHandle> scan() {
+    List<ProcessHandle> members = tree.scan();
+    tellWatchdog(members);
+    return members;
+  }
+
+  /** A failure doesn't end the command, which still has its lock. The next scan tries again. */
+  private void tellWatchdog(List<ProcessHandle> members) {
+    try {
+      watchdog.watch(members, lock.timeLeft());
+    } catch (IOException e) {
+      report("if kv were killed now, nothing would end the command: " + e.getMessage());
+    }
   }
 
   private void addSessionsOf(List<ProcessHandle> processes) {
@@ -172,7 +189,7 @@ final class LockedCommand {
       List<ProcessHandle> all = tree.withDescendants(workers);
       terminated.addAll(all);
       all.forEach(ProcessHandle::destroy);
-      report("the command was interrupted, so its workers get SIGTERM: " + ids(all));
+      report("the command was interrupted, so its workers get SIGTERM: " + ProcessTree.ids(all));
     }
   }
 
@@ -182,33 +199,22 @@ final class LockedCommand {
       return;
     }
     String reason = "its lock could not be renewed: " + lock.lost().join();
-    List<ProcessHandle> left = tree.scan();
-    left.forEach(ProcessHandle::destroy);
-    for (int kills = 0; !left.isEmpty() && kills < KILLS_MAX; left = tree.scan()) {
-      if (lock.timeLeft().isZero()) {
-        left.forEach(ProcessHandle::destroyForcibly);
-        kills++;
-      }
-      Thread.sleep(POLL);
-      signals.poll().forEach(signal -> forward(signal, tree.roots()));
-    }
+    List<ProcessHandle> left =
+        tree.end(
+            () -> lock.timeLeft().isZero(),
+            () -> {
+              Thread.sleep(POLL);
+              signals.poll().forEach(signal -> forward(signal, tree.roots()));
+            });
     throw left.isEmpty()
         ? new CommandFailedException(ExitCode.LOCK_LOST, "the command was ended, as " + reason, "")
         : new CommandFailedException(
             ExitCode.LOCK_LOST,
             "the command could not be ended, although " + reason,
-            "These processes still run, perhaps as another user: " + ids(left));
+            "These processes still run, perhaps as another user: " + ProcessTree.ids(left));
   }
 
   private void report(String message) {
     commandEnvironment.err().println("kv lock: " + message);
-  }
-
-  private static String ids(List<ProcessHandle> processes) {
-    int more = processes.size() - SHOWN_IDS_MAX;
-    return processes.stream()
-        .limit(SHOWN_IDS_MAX)
-        .map(process -> Long.toString(process.pid()))
-        .collect(Collectors.joining(" ", "", more > 0 ? " and " + more + " more" : ""));
   }
 }

@@ -9,7 +9,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * A command's process and its descendants. It remembers those that it has seen, since they may
@@ -18,6 +20,14 @@ import java.util.function.Predicate;
  */
 final class ProcessTree {
 
+  /** What the caller of {@link #end} does between two scans. */
+  interface Pause {
+    void take() throws InterruptedException;
+  }
+
+  private static final int KILLS_MAX = 100;
+  private static final int SHOWN_IDS_MAX = 10;
+
   /** Each follows its parent: a shell whose program is killed first starts the next one. */
   private final Set<ProcessHandle> members = new LinkedHashSet<>();
 
@@ -25,6 +35,7 @@ final class ProcessTree {
   private final Set<ProcessHandle> unrelated = new LinkedHashSet<>();
 
   private Predicate<ProcessHandle> isAdopted = _ -> false;
+  private Predicate<ProcessHandle> isIncluded = _ -> false;
 
   /**
    * The process table of the last scan. The JDK reads all of it for each question about children:
@@ -42,6 +53,11 @@ final class ProcessTree {
       ProcessHandle.current().descendants().filter(isOwn.negate()).forEach(unrelated::add);
       isAdopted = isOwn.or(unrelated::contains).negate();
     }
+  }
+
+  /** Counts each process that passes a test as a member, whichever parent it has. */
+  void include(Predicate<ProcessHandle> test) {
+    isIncluded = test;
   }
 
   void add(Process command) {
@@ -65,8 +81,44 @@ final class ProcessTree {
     readProcessTable();
     unrelated.addAll(withDescendants(unrelated));
     childrenOf(ProcessHandle.current()).stream().filter(isAdopted).forEach(members::add);
+    addIncluded();
     members.addAll(withDescendants(members));
     return List.copyOf(members);
+  }
+
+  /** Adds only the topmost, so that each member still follows its parent. */
+  private void addIncluded() {
+    Set<ProcessHandle> found = new HashSet<>();
+    childrenByParent.values().stream().flatMap(List::stream).filter(isIncluded).forEach(found::add);
+    found.stream()
+        .filter(process -> process.parent().filter(found::contains).isEmpty())
+        .forEach(members::add);
+  }
+
+  /**
+   * Sends SIGTERM to all members, and SIGKILL once they are overdue.
+   *
+   * @return those that even SIGKILL has not ended
+   */
+  List<ProcessHandle> end(BooleanSupplier isOverdue, Pause pause) throws InterruptedException {
+    List<ProcessHandle> left = scan();
+    left.forEach(ProcessHandle::destroy);
+    for (int kills = 0; !left.isEmpty() && kills < KILLS_MAX; left = scan()) {
+      if (isOverdue.getAsBoolean()) {
+        left.forEach(ProcessHandle::destroyForcibly);
+        kills++;
+      }
+      pause.take();
+    }
+    return left;
+  }
+
+  static String ids(List<ProcessHandle> processes) {
+    int more = processes.size() - SHOWN_IDS_MAX;
+    return processes.stream()
+        .limit(SHOWN_IDS_MAX)
+        .map(process -> Long.toString(process.pid()))
+        .collect(Collectors.joining(" ", "", more > 0 ? " and " + more + " more" : ""));
   }
 
   /** The members whose parent is none. */

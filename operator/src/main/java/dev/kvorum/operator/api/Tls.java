@@ -26,7 +26,7 @@ public record Tls(
                 + " Disabled over Preferred to Required, and back the same way.")
         @Default("Disabled")
         Nodes nodes,
-    @JsonPropertyDescription("Required: port 8080 answers /health only, and clients use 8443.")
+    @JsonPropertyDescription("Required: port 8080 answers /health only, and clients use 8443. No other plain port carries rows either.")
         @Default("Optional")
         Clients clients,
     @JsonPropertyDescription(

@@ -53,7 +53,6 @@ record WarningRule(Effect effect, Duration delay) {
           rule("KvorumNoAgreedDate", Effect.WARNING, 10),
           rule("KvorumOperationBlocked", Effect.WARNING, 10),
           rule("KvorumShardLarge", Effect.WARNING, 10),
-          rule("KvorumBackupsInTheClear", Effect.WARNING, 10),
           rule("KvorumComparisonOverdue", Effect.WARNING, 360),
           rule("KvorumNodeDown", Effect.NONE, 0),
           rule("KvorumNodeNotReady", Effect.NONE, 0),

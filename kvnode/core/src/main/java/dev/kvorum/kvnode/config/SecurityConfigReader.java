@@ -38,7 +38,10 @@ record SecurityConfigReader(ConfigReader settings, Optional<KubeCluster> kuberne
   private Optional<TlsSettings> tls() {
     return switch (settings.text("tls-nodes")) {
       case String text when SwitchText.isOff(text) -> withoutTls();
-      case "preferred" -> Optional.of(tls(TlsSettings.Mode.PREFERRED));
+      // A plain peer port would give all rows in the clear to a client that claims to be a node.
+      case "preferred" ->
+          Optional.of(
+              tls(clientsNeedTls() ? TlsSettings.Mode.REQUIRED : TlsSettings.Mode.PREFERRED));
       case "required" -> Optional.of(tls(TlsSettings.Mode.REQUIRED));
       default -> throw settings.wrong("tls-nodes", "off, preferred or required");
     };

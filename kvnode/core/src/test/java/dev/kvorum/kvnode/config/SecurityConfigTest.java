@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.access.AccessMode;
+import dev.kvorum.kvnode.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,6 +59,13 @@ class SecurityConfigTest {
     SecurityConfig config =
         read(FILES + "tls-nodes=required discovery=kubernetes cluster-name=demo namespace=shop");
     assertEquals("demo-peers.shop.svc", config.tls().orElseThrow().name());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"optional, PREFERRED", "required, REQUIRED"})
+  void thePeerPortNeedsTlsIfClientsDo(String clients, TlsSettings.Mode mode) {
+    SecurityConfig config = read(FILES + "tls-name=n tls-nodes=preferred tls-clients=" + clients);
+    assertEquals(mode, config.tls().orElseThrow().mode());
   }
 
   @Test

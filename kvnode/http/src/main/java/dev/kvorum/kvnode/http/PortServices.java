@@ -151,11 +151,13 @@ final class PortServices {
   }
 
   Service plainAdmin() {
+    if (security.requiresTlsOfClients()) {
+      Gate.Guarded withoutRows =
+          (request, caller) -> admin.answer(request, caller.withoutRequiredTls());
+      return admin(gate.guardPlain(withoutRows, ADMIN_NEEDS_TLS), _ -> ADMIN_KEYS_NEED_TLS);
+    }
     // The outer gate only closes the port where access is enforced: keys have a gate of their own.
-    Service plainKeys =
-        security.requiresTlsOfClients()
-            ? _ -> ADMIN_KEYS_NEED_TLS
-            : gate.guardPlain((request, _) -> keys.answer(request), ADMIN_KEYS_NEED_TLS);
+    Service plainKeys = gate.guardPlain((request, _) -> keys.answer(request), ADMIN_KEYS_NEED_TLS);
     return admin(gate.guardPlain(admin, ADMIN_NEEDS_TLS), plainKeys);
   }
 

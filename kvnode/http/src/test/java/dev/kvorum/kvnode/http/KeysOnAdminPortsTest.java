@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.client.admin.AdminLevel;
@@ -70,6 +71,27 @@ class KeysOnAdminPortsTest {
         assertEquals("", answer.header("www-authenticate"));
       }
       assertEquals(404, overTls(servers, "GET /kv/default/orders/1" + reader).status());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"OPEN, true", "OBSERVE, true", "OPEN, false"})
+  void rowsAndTokensNeedTlsIfClientsDo(AccessMode mode, boolean clientsNeedTls) throws IOException {
+    try (var servers = new ClosedServers(folder, mode, clientsNeedTls, HttpLimits.DEFAULT)) {
+      for (String request :
+          List.of(
+              "POST /admin/cuts",
+              "GET /admin/cuts/5f0c2a9be1d47c01/rows?shard=1&node=7",
+              "GET /admin/cuts/leaderless/3/rows",
+              "GET /admin/undecided/default",
+              "POST /admin/restores",
+              "POST /admin/restores/3/rows",
+              "POST /admin/users/ana/tokens")) {
+        String plain = servers.ports.admin(request).text();
+        assertEquals(clientsNeedTls, plain.contains("tls-required"), request + ": " + plain);
+        assertFalse(overTls(servers, request).text().contains("tls-required"), request);
+      }
+      assertEquals(200, servers.ports.admin("GET /admin/status").status());
     }
   }
 

@@ -16,7 +16,6 @@ import dev.kvorum.kvnode.access.Right;
 import dev.kvorum.kvnode.access.Token;
 import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.http.RawConnection.Response;
-import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.console.ConsoleFiles;
 import dev.kvorum.kvnode.http.metrics.RequestKind;
@@ -194,14 +193,10 @@ class OverviewOverHttpTest {
   }
 
   @Test
-  void plainCutsAreAWarningUntilAccessIsEnforced(@TempDir Path folder) throws IOException {
-    for (AccessMode mode : AccessMode.values()) {
-      try (var closed =
-          new ClosedServers(folder.resolve(mode.name()), mode, true, HttpLimits.DEFAULT)) {
-        String json = closed.administer("GET /admin/overview", "").text();
-        assertTrue(json.contains("caExpiresInMillis"), json);
-        assertEquals(mode != AccessMode.ENFORCED, json.contains("KvorumBackupsInTheClear"), json);
-      }
+  void aNodeWithTlsTellsOfItsCertificate(@TempDir Path folder) throws IOException {
+    try (var closed = new ClosedServers(folder, AccessMode.ENFORCED)) {
+      String json = closed.administer("GET /admin/overview", "").text();
+      assertTrue(json.contains("caExpiresInMillis"), json);
     }
   }
 

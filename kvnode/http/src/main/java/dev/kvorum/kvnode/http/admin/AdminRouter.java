@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.http.admin;
 
 import dev.kvorum.client.admin.AdminLevel;
 import dev.kvorum.client.admin.AdminRoute;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.kvnode.control.UncheckedDateException;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.AllowedMethods;
@@ -30,6 +31,23 @@ import java.util.regex.Pattern;
  */
 final class AdminRouter {
   private static final Set<String> READS = Set.of("GET", "HEAD", "OPTIONS");
+
+  /**
+   * The routes that carry rows or a token, and the first steps of the commands that use them. So a
+   * command on the wrong port is refused before it has changed anything.
+   */
+  private static final Set<AdminRoute<?, ?>> WITH_SECRETS =
+      Set.of(
+          AdminRoutes.MAKE_CUT,
+          AdminRoutes.CUT_ROWS,
+          AdminRoutes.LEADERLESS_ROWS,
+          AdminRoutes.CHECK_RESTORE,
+          AdminRoutes.START_RUN,
+          AdminRoutes.BEGIN_RESTORE,
+          AdminRoutes.LOAD_ROWS,
+          AdminRoutes.FENCE_LOST_SHARDS,
+          AdminRoutes.UNDECIDED_WRITES,
+          AdminRoutes.ADD_TOKEN);
 
   private record Binding(
       AdminRoute<?, ?> route, Pattern path, Function<AdminCall, HttpResponse> handler) {}
@@ -80,6 +98,12 @@ final class AdminRouter {
   }
 
   private HttpResponse call(Binding binding, String name, ServerRequest request, Caller caller) {
+    if (caller.lacksRequiredTls() && WITH_SECRETS.contains(binding.route())) {
+      return Problems.answer(
+          ProblemType.TLS_REQUIRED,
+          "Nothing was done. With tls-clients=required, this port carries no rows and no tokens: use"
+              + " https:// and the TLS port, which is 9443 unless admin-tls-port says otherwise.");
+    }
     var query = QueryParameters.of(request.prologue(), binding.route().parameters());
     var entry = new AuditEntry(request.prologue());
     HttpResponse response;

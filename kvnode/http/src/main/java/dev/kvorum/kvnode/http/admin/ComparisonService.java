@@ -31,7 +31,7 @@ record ComparisonService(ClusterControl cluster) {
 
   /** Keys are often secrets, and only the level {@code all} can grant itself access to them. */
   private ComparisonInfo info(ClusterState state, AdminCall call) {
-    return ComparisonJson.withShards(
-        cluster.comparisons().summary(state), _ -> true, call.caller().hasAdmin(AdminLevel.ALL));
+    boolean showsKeys = call.caller().hasAdmin(AdminLevel.ALL) && !call.caller().lacksRequiredTls();
+    return ComparisonJson.withShards(cluster.comparisons().summary(state), _ -> true, showsKeys);
   }
 }

@@ -5,9 +5,9 @@ import dev.kvorum.client.admin.TopInfo;
 import dev.kvorum.client.admin.TopInfo.Counts;
 import dev.kvorum.client.admin.TopInfo.KeyRow;
 import dev.kvorum.client.admin.TopInfo.Row;
-import dev.kvorum.kvnode.access.Principal;
 import dev.kvorum.kvnode.access.Right;
 import dev.kvorum.kvnode.control.ClusterControl;
+import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.usage.ClusterUsage;
 import dev.kvorum.kvnode.http.usage.KeyText;
@@ -32,14 +32,13 @@ record TopService(ClusterControl cluster, ClusterUsage usage) {
   private TopInfo top(AdminCall call) {
     Comparator<Counts> order = order(call.query()).thenComparingLong(Counts::requests).reversed();
     int limit = limit(call.query());
-    Principal viewer = call.caller().effectiveRights();
     TopInfo all = usage.report(ClusterService.member(cluster.state()));
     return new TopInfo(
         all.seconds(),
         first(all.users(), order, limit),
         first(all.keyspaces(), order, limit),
         all.keys().stream()
-            .map(row -> shown(row, viewer))
+            .map(row -> shown(row, call.caller()))
             .sorted(keyOrder(order))
             .limit(limit)
             .toList(),
@@ -66,11 +65,12 @@ record TopService(ClusterControl cluster, ClusterUsage usage) {
         .toList();
   }
 
-  private static KeyRow shown(KeyRow row, Principal viewer) {
+  private static KeyRow shown(KeyRow row, Caller viewer) {
     Optional<KeyText> name =
         row.key64()
             .map(Base64Text::bytes)
-            .filter(key -> viewer.may(Right.READ, row.keyspace(), key))
+            .filter(_ -> !viewer.lacksRequiredTls())
+            .filter(key -> viewer.effectiveRights().may(Right.READ, row.keyspace(), key))
             .map(KeyText::of);
     return new KeyRow(
         row.keyspace(),

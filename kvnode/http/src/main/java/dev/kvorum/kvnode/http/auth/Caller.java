@@ -21,6 +21,7 @@ public final class Caller {
   private final Principal principal;
   private final ServerRequest request;
   private boolean recorded;
+  private boolean lacksRequiredTls;
   private Optional<byte[]> key = Optional.empty();
   private Optional<KeyRange> deletedRange = Optional.empty();
 
@@ -37,6 +38,17 @@ public final class Caller {
   /** The rights that its requests have: all, unless access is enforced. */
   public Principal effectiveRights() {
     return gate.isEnforced() ? principal : Principal.ANONYMOUS;
+  }
+
+  /** Whether the answer must not name a key, because clients need TLS and this port has none. */
+  public boolean lacksRequiredTls() {
+    return lacksRequiredTls;
+  }
+
+  /** Says that this request came to a plain port although clients need TLS. */
+  public Caller withoutRequiredTls() {
+    lacksRequiredTls = true;
+    return this;
   }
 
   /** The key of a request for one, once {@link #require} has passed it. */

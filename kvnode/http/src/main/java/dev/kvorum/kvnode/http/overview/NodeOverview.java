@@ -43,7 +43,6 @@ record NodeOverview(
    * @param diskLowBytes the free space below which it refuses puts
    * @param heapUsed the used part of each share that fills over time, from 0 to 1
    * @param certificate one with TLS, else none
-   * @param plainCuts whether clients need TLS, though the plain admin port serves cuts
    * @param silentMillis by the id of each node that it no longer hears
    * @param replicas by shard
    * @param sweepAgeMillis by shard, of the leaderless replicas that have swept
@@ -60,7 +59,6 @@ record NodeOverview(
       long diskLowBytes,
       Map<String, Double> heapUsed,
       List<Certificate> certificate,
-      boolean plainCuts,
       LoadSample lastMinute,
       Map<Long, Long> silentMillis,
       Map<Long, Replica> replicas,

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.http.overview;
 
-import dev.kvorum.kvnode.access.AccessMode;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.http.common.HttpOptions;
@@ -86,7 +85,6 @@ final class NodeOverviewWriter {
         source.diskLowBytes(),
         FILLING_SHARES.stream().collect(Collectors.toMap(HeapShare::label, this::used)),
         security.certificates().map(tls -> certificate(tls.status())).stream().toList(),
-        security.requiresTlsOfClients() && security.access() != AccessMode.ENFORCED,
         metrics.samples().lastMinute(),
         silent,
         replicas,

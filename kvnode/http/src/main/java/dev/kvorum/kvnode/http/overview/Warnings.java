@@ -6,7 +6,6 @@ import dev.kvorum.kvnode.http.overview.Warning.Severity;
 import dev.kvorum.kvnode.http.overview.Warning.Step;
 import dev.kvorum.kvnode.meta.ShardPhase;
 import dev.kvorum.kvnode.meta.status.ComparisonSummary;
-import dev.kvorum.kvnode.overview.Deployment;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +33,6 @@ record Warnings(Overview overview, Runbook runbook, ComparisonSummary comparison
             awaitedRestore().stream(),
             failedRequests().stream(),
             overdue().stream(),
-            plainCuts().stream(),
             blocked())
         .flatMap(some -> some)
         .sorted(Comparator.comparing(Warning::severity))
@@ -108,22 +106,6 @@ record Warnings(Overview overview, Runbook runbook, ComparisonSummary comparison
             List.of(),
             nodesWhere(status -> status.lastMinute().failed() > 0),
             Step.of("If no other warning says why, look at the error type in the responses.")));
-  }
-
-  /** The ports of {@code kv local} are open to this machine only. */
-  private Optional<Warning> plainCuts() {
-    List<Long> nodes = nodesWhere(NodeOverview.Status::plainCuts);
-    if (nodes.isEmpty()) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new Warning(
-            "KvorumBackupsInTheClear",
-            runbook.deployment() instanceof Deployment.Local ? Severity.INFO : Severity.WARNING,
-            "Clients need TLS, but /admin/cuts on the plain admin port gives anybody all rows in the clear.",
-            List.of(),
-            nodes,
-            runbook.edit("Create users, and set access to enforced.")));
   }
 
   /** Steps wait for each other all the time while the cluster changes. */

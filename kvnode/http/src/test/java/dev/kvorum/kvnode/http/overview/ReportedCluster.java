@@ -49,7 +49,6 @@ final class ReportedCluster {
     boolean writable = true;
     double heapUsed = 0.8;
     List<NodeOverview.Certificate> certificate = List.of();
-    boolean plainCuts;
     List<TimeStatus> time = List.of();
     List<RefusedCopy> refusedCopies = List.of();
     NodeHealth health = NodeHealth.SOUND;
@@ -80,7 +79,6 @@ final class ReportedCluster {
           256 << 20,
           Map.of("watches", heapUsed),
           certificate,
-          plainCuts,
           lastMinute,
           silentMillis,
           replicas,

@@ -356,7 +356,10 @@ public final class ConfigReader {
           "allowed-origins",
           "a list of origins, as https://app.example,http://localhost:3000, or * for all");
     }
-    return new AllowedSites(hosts, origins);
+    // A web page reaches such a node by pointing its own name at this machine, and needs no token.
+    boolean isOpenOnLoopback = HostText.isLoopback(host()) && !text("access").equals("enforced");
+    return new AllowedSites(
+        hosts.isEmpty() && isOpenOnLoopback ? List.of("localhost") : hosts, origins);
   }
 
   private List<String> list(String name) {

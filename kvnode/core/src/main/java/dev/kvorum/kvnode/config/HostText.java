@@ -22,6 +22,12 @@ public final class HostText {
     return host(text).flatMap(HostText::literal).filter(InetAddress::isAnyLocalAddress).isPresent();
   }
 
+  /** Whether only this machine can reach the host. */
+  static boolean isLoopback(String host) {
+    return host.equalsIgnoreCase("localhost")
+        || literal(host).filter(InetAddress::isLoopbackAddress).isPresent();
+  }
+
   /** The host without brackets; empty if the text is neither a name nor an IP address. */
   static Optional<String> host(String text) {
     String host = text.replaceFirst("^\\[(.*)]$", "$1");

@@ -22,11 +22,15 @@ class SecurityConfigTest {
   private static final String FILES = "tls-cert=c tls-key=k tls-ca=a ";
 
   private static SecurityConfig read(String flags) {
+    return config(flags).security();
+  }
+
+  private static NodeConfig config(String flags) {
     Map<String, String> named = new HashMap<>();
     for (String flag : flags.split(" ", -1)) {
       named.put(flag.substring(0, flag.indexOf('=')), flag.substring(flag.indexOf('=') + 1));
     }
-    return ConfigReader.read(named, Map.of()).security();
+    return ConfigReader.read(named, Map.of());
   }
 
   @Test
@@ -66,6 +70,19 @@ class SecurityConfigTest {
   void thePeerPortNeedsTlsIfClientsDo(String clients, TlsSettings.Mode mode) {
     SecurityConfig config = read(FILES + "tls-name=n tls-nodes=preferred tls-clients=" + clients);
     assertEquals(mode, config.tls().orElseThrow().mode());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "name=a, localhost",
+    "host=::1, localhost",
+    "host=localhost access=observe, localhost",
+    "allowed-hosts=kv.example, kv.example",
+    "host=0.0.0.0, ''",
+    FILES + "tls-name=n tls-nodes=required access=enforced, ''"
+  })
+  void anOpenNodeOnLoopbackAnswersOnlyToLocalhost(String flags, String hosts) {
+    assertEquals(hosts, String.join(",", config(flags).sites().hosts()));
   }
 
   @Test

@@ -158,6 +158,22 @@ class CrossSiteTest {
         204, client("OPTIONS /kv/default/a", "Host: x", "Origin: " + APP, PREFLIGHT).status());
   }
 
+  /** The page has pointed its own name at the node, so its browser asks for no permission. */
+  @ParameterizedTest
+  @ValueSource(strings = {"PUT /kv/default/a", "DELETE /kv/default/a", "POST /kv/default"})
+  void noPageWritesThroughANameThatNobodyAllowed(String write) throws IOException {
+    start(List.of(), List.of("http://named.example"));
+    assertEquals(403, client(write, "Host: a.example", "Origin: http://a.example").status());
+    assertEquals(403, client(write, "Host: a.example", "Origin: null").status());
+    for (String host : List.of("10.0.0.7:8080", "localhost:8080", "named.example")) {
+      assertEquals(2, client(write, "Host: " + host, "Origin: http://" + host).status() / 100);
+      client("PUT /kv/default/a", "Host: a.example");
+    }
+    close();
+    start(List.of(), List.of());
+    assertEquals(403, client(write, "Host: a.example", "Origin: http://a.example").status());
+  }
+
   /** Browsers send a form's POST without asking first: any page could write. */
   @Test
   void noPageOfAnotherOriginSendsABatch() throws IOException {
@@ -166,7 +182,7 @@ class CrossSiteTest {
     String host = "Host: kv.example";
     assertEquals(403, client(batch, host, "Origin: " + APP).status());
     assertEquals(403, client(batch, host, "Origin: null", "Sec-Fetch-Site: cross-site").status());
-    assertEquals(200, client(batch, host, "Origin: http://kv.example").status());
+    assertEquals(200, client(batch, host, "Origin: https://kv.example").status());
     assertEquals(200, client(batch, host).status());
     close();
     start(List.of(), List.of(APP));

@@ -88,10 +88,10 @@ public final class CrossSiteFilter {
   /** A refusal or the response to a preflight; empty if the service is to handle the request. */
   public Optional<HttpResponse> refusalOrPreflight(ServerRequest request) {
     boolean forAll = pages == Pages.ANY && !comesWithoutPreflight(request);
-    if (forAll && crossOrigin.isOff()) {
+    ServerRequestHeaders headers = request.headers();
+    if (forAll && crossOrigin.isOff() && !headers.contains(HeaderNames.ORIGIN)) {
       return Optional.empty();
     }
-    ServerRequestHeaders headers = request.headers();
     String host = headers.first(HeaderNames.HOST).orElse("");
     List<String> names = hosts.isEmpty() && mayBeRebound(request) ? LOCALHOST : hosts;
     if (!names.isEmpty() && !isOwn(host, names)) {
@@ -124,16 +124,23 @@ public final class CrossSiteFilter {
   }
 
   /**
-   * Whether this may be a page that has pointed its own name at a forwarded port, and reads keys or
-   * changes something. Other requests may use any name, as those through a sidecar proxy do.
+   * Whether this may be a page that has pointed its own name at this node. Each of its changes has
+   * an {@code Origin}, and never one with {@code https}, for which it lacks a certificate. Its reads
+   * look like those of a program, so they are refused only for keys on a forwarded admin port. Other
+   * requests may use any name, as those through an ingress or a sidecar proxy do.
    */
   private boolean mayBeRebound(ServerRequest request) {
     ServerRequestHeaders headers = request.headers();
+    Optional<String> origin =
+        headers.first(HeaderNames.ORIGIN).filter(_ -> crossOrigin.allowed(headers).isEmpty());
+    if (origin.filter(page -> !page.startsWith("https://")).isPresent()) {
+      return true;
+    }
     return pages == Pages.NAMED_WITHOUT_TLS
         && request.remotePeer().address() instanceof InetSocketAddress peer
         && peer.getAddress().isLoopbackAddress()
         && (WITH_KEYS.stream().anyMatch(request.prologue().uriPath().rawPath()::startsWith)
-            || (headers.contains(HeaderNames.ORIGIN) && crossOrigin.allowed(headers).isEmpty()));
+            || origin.isPresent());
   }
 
   /**

@@ -12,8 +12,9 @@ spec:
     # StorageClass supports fsGroup, leave it out; then no container runs as root.
     chown: true
   ingress:
-    # Tokens cross the ingress in the clear until it has a host and a tlsSecretName.
     enabled: true
+    # For a trial only: tokens cross the ingress in the clear. For real use, replace this line by a host and a tlsSecretName.
+    plain: true
   tls:
     nodes: Required
   access:

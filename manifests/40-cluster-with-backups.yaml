@@ -12,6 +12,8 @@ spec:
     chown: true
   ingress:
     enabled: true
+    # For a trial only: tokens cross the ingress in the clear. For real use, replace this line by a host and a tlsSecretName.
+    plain: true
   tls:
     nodes: Required
   access:

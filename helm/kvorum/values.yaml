@@ -90,6 +90,7 @@ cluster:
       size: 1Gi
       # For volumes that ignore fsGroup. Otherwise set it to false; then no container runs as root.
       chown: true
+    # A new cluster that needs tokens is refused until you set host and tlsSecretName, or enabled: false, or for a trial plain: true.
     ingress:
       enabled: true
 

@@ -29,6 +29,9 @@ public record IngressAccess(
         @Default("/")
         String path,
     @JsonPropertyDescription("The Secret with certificate and key for host.") String tlsSecretName,
+    @JsonPropertyDescription(
+            "True: accept that the Ingress has no certificate although requests carry tokens, as for a trial, or behind a load balancer that ends TLS.")
+        Boolean plain,
     @JsonPropertyDescription("Added to the Ingress.") Map<String, String> annotations) {
 
   /** The API server's format for the hosts of an Ingress and of an HTTPRoute. */

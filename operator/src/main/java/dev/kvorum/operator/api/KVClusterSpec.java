@@ -185,6 +185,19 @@ import java.util.Map;
     message =
         "access.mode: Enforced needs tls.nodes: Required, or a client that is refused reads"
             + " everything on the nodes' own port")
+// A cluster that is in this state already stays changeable: its clients depend on the Ingress.
+@ValidationRule(
+    value =
+        "!has(self.access) || self.access.mode != 'Enforced' || !has(self.ingress) ||"
+            + " !self.ingress.enabled || has(self.ingress.tlsSecretName) ||"
+            + " (has(self.ingress.plain) && self.ingress.plain) || (oldSelf.hasValue() &&"
+            + " has(oldSelf.value().access) && oldSelf.value().access.mode == 'Enforced' &&"
+            + " has(oldSelf.value().ingress) && oldSelf.value().ingress.enabled &&"
+            + " !has(oldSelf.value().ingress.tlsSecretName))",
+    optionalOldSelf = true,
+    message =
+        "tokens would cross the ingress in the clear: set ingress.tlsSecretName, or ingress.enabled:"
+            + " false, or accept it with ingress.plain: true")
 @ValidationRule(
     value =
         "!self.image.matches(':0[.]1[.]0(@|$)') || ((!has(self.tls) || self.tls.nodes =="

@@ -94,7 +94,7 @@ class ChartTest {
   @Test
   void newClusterIsTheClosedSample() throws Exception {
     List<JsonNode> sample = Yaml.documents(Yaml.text("manifests/21-cluster-closed.yaml"));
-    List<JsonNode> objects = rendered("cluster.enabled=true", "cluster.namespace=shop");
+    List<JsonNode> objects = rendered("cluster.enabled=true", "cluster.namespace=shop", "cluster.spec.ingress.plain=true");
     assertEquals(one(sample, "KVCluster").path("spec"), one(objects, "KVCluster").path("spec"));
     assertEquals(
         one(sample, "KVUser").at("/spec/grants"), one(objects, "KVUser").at("/spec/grants"));
@@ -108,6 +108,7 @@ class ChartTest {
     List<JsonNode> objects =
         rendered(
             "cluster.enabled=true",
+            "cluster.spec.ingress.plain=true",
             "backup.to=s3://backups/demo",
             "backup.secretName=demo-backup",
             "backup.schedule=0 4 * * *");

@@ -35,6 +35,8 @@ class BackupUpgradeTest {
     try (S3Server s3 = new S3Server(settings, scratch)) {
       BackupJob.prepare(cluster, s3.variables());
       try {
+        // The release's CRD comes first, as today's refuses a new cluster with its plain ingress.
+        Release.upgrade(chart, released("operator"), List.of("operator.replicas=1"));
         Release.upgrade(
             chart, released("operator"), values(released("kvnode"), released("backup")));
         cluster.awaitSettled();

@@ -385,7 +385,7 @@ final class TestCluster implements AutoCloseable {
     return """
     {"replicas": 3, "shards": 4, "image": "%s", "storage": {"size": "256Mi", "chown": true},
      "resources": {"requests": {"cpu": "50m", "memory": "256Mi"}, "limits": {"memory": "512Mi"}},
-     "ingress": {"enabled": true, "host": "%s"}}
+     "ingress": {"enabled": true, "plain": true, "host": "%s"}}
     """
         .formatted(settings().nodeImage(), host());
   }

@@ -42,6 +42,19 @@ class SecurityLiveTest {
   }
 
   @Test
+  void tokensCrossAPlainIngressOnlyOnRequest(LiveCluster cluster) {
+    String why = "tokens would cross the ingress in the clear";
+    cluster.create(3, SIZE, "tls: {nodes: Required}", "ingress: {enabled: true}");
+    refused(cluster, "{'access':{'mode':'Enforced'}}", why);
+    change(cluster, "{'access':{'mode':'Enforced'},'ingress':{'tlsSecretName':'kv'}}");
+    refused(cluster, "{'ingress':{'tlsSecretName':null}}", why);
+    change(cluster, "{'ingress':{'tlsSecretName':null,'plain':true}}");
+    // Now it is like a cluster from before the rule, which stays changeable.
+    change(cluster, "{'ingress':{'plain':null}}");
+    change(cluster, "{'shards':8}");
+  }
+
+  @Test
   void noPodIsRestartedForACertificateThatIsMissing(LiveCluster cluster) throws Exception {
     cluster.create(3);
     try (LiveOperator operator = cluster.startOperator()) {

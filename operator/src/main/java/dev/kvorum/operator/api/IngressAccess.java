@@ -7,7 +7,7 @@ import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
 import java.util.Map;
 
-/** An Ingress to the clients' Service; it has only the annotations that are given here. */
+/** An Ingress to the clients' Service. */
 @ValidationRule(
     value = "!has(self.path) || self.path.startsWith('/')",
     message = "ingress.path must begin with /")
@@ -32,7 +32,9 @@ public record IngressAccess(
     @JsonPropertyDescription(
             "True: accept that the Ingress has no certificate although requests carry tokens, as for a trial, or behind a load balancer that ends TLS.")
         Boolean plain,
-    @JsonPropertyDescription("Added to the Ingress.") Map<String, String> annotations) {
+    @JsonPropertyDescription(
+            "Added to the Ingress. Unless they say otherwise, it has nginx.ingress.kubernetes.io/proxy-next-upstream: off.")
+        Map<String, String> annotations) {
 
   /** The API server's format for the hosts of an Ingress and of an HTTPRoute. */
   static final String HOST =

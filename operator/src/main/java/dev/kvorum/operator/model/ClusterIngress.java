@@ -2,13 +2,20 @@ package dev.kvorum.operator.model;
 
 import dev.kvorum.operator.api.IngressAccess;
 import dev.kvorum.operator.api.KVCluster;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
 import io.fabric8.kubernetes.api.model.networking.v1.IngressBuilder;
 import java.util.Map;
 import java.util.Optional;
 
-/** The Ingress, without annotations for any particular controller. */
+/** The Ingress, for any controller. */
 public final class ClusterIngress {
+
+  /**
+   * Otherwise NGINX sends a PUT or DELETE that got no response to the next pod, which may apply it a
+   * second time. Other controllers ignore the annotation.
+   */
+  private static final String NGINX_RETRIES = "nginx.ingress.kubernetes.io/proxy-next-upstream";
 
   private ClusterIngress() {}
 
@@ -19,9 +26,11 @@ public final class ClusterIngress {
       return Optional.empty();
     }
     String name = cluster.getMetadata().getName();
+    ObjectMeta metadata = ObjectNames.owned(cluster, name, Map.of(), access.annotations());
+    metadata.getAnnotations().putIfAbsent(NGINX_RETRIES, "off");
     IngressBuilder ingress =
         new IngressBuilder()
-            .withMetadata(ObjectNames.owned(cluster, name, Map.of(), access.annotations()))
+            .withMetadata(metadata)
             .withNewSpec()
             .withIngressClassName(access.className())
             .addNewRule()

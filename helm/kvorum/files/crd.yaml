@@ -127,6 +127,11 @@ spec:
                       \ as 30d. Needs a backup image from 0.6.0 on. Without: never."
                     maxLength: 5
                     type: "string"
+                  plain:
+                    description: "True: write backups without KV_BACKUP_KEY although\
+                      \ the newest one is encrypted. Needs a backup image from 0.8.0\
+                      \ on. Without: the Jobs fail in that case."
+                    type: "boolean"
                   resources:
                     description: "CPU and memory of a backup or restore. Without:\
                       \ requests of 250m and 256Mi, and a limit of 512Mi."
@@ -351,7 +356,8 @@ spec:
                   annotations:
                     additionalProperties:
                       type: "string"
-                    description: "Added to the Ingress."
+                    description: "Added to the Ingress. Unless they say otherwise,\
+                      \ it has nginx.ingress.kubernetes.io/proxy-next-upstream: off."
                     type: "object"
                   className:
                     description: "IngressClass; without: the default one."
@@ -369,6 +375,11 @@ spec:
                     description: "A prefix, passed on to the nodes. They serve /kv\
                       \ and /watch, so /kv cuts off watches."
                     type: "string"
+                  plain:
+                    description: "True: accept that the Ingress has no certificate\
+                      \ although requests carry tokens, as for a trial, or behind\
+                      \ a load balancer that ends TLS."
+                    type: "boolean"
                   tlsSecretName:
                     description: "The Secret with certificate and key for host."
                     type: "string"
@@ -1244,7 +1255,7 @@ spec:
                   clients:
                     default: "Optional"
                     description: "Required: port 8080 answers /health only, and clients\
-                      \ use 8443."
+                      \ use 8443. No other plain port carries rows either."
                     enum:
                     - "Optional"
                     - "Required"
@@ -1415,6 +1426,14 @@ spec:
                 \ that is refused reads everything on the nodes' own port"
               rule: "!has(self.access) || self.access.mode != 'Enforced' || (has(self.tls)\
                 \ && self.tls.nodes == 'Required')"
+            - message: "tokens would cross the ingress in the clear: set ingress.tlsSecretName,\
+                \ or ingress.enabled: false, or accept it with ingress.plain: true"
+              optionalOldSelf: true
+              rule: "!has(self.access) || self.access.mode != 'Enforced' || !has(self.ingress)\
+                \ || !self.ingress.enabled || has(self.ingress.tlsSecretName) || (has(self.ingress.plain)\
+                \ && self.ingress.plain) || (oldSelf.hasValue() && has(oldSelf.value().access)\
+                \ && oldSelf.value().access.mode == 'Enforced' && has(oldSelf.value().ingress)\
+                \ && oldSelf.value().ingress.enabled && !has(oldSelf.value().ingress.tlsSecretName))"
             - message: "tls, access and config.tls-* need an image from 0.2.0 on:\
                 \ a node of 0.1.0 doesn't start with them"
               rule: "!self.image.matches(':0[.]1[.]0(@|$)') || ((!has(self.tls) ||\

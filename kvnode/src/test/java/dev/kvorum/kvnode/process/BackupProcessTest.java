@@ -247,6 +247,11 @@ class BackupProcessTest {
       String recorded = restore + " --record drill";
       assertFails(cluster, 8, "no backup has the hashes", recorded.split(" "));
       kv(cluster, (recorded + " --incomplete").split(" "));
+
+      Path key = Files.writeString(folder.resolve("key"), "5f".repeat(32));
+      kv(cluster, salvage(data, "--key-file=" + key));
+      assertFails(cluster, 8, "there is no key", salvage(data));
+      kv(cluster, salvage(data, "--plain"));
     }
   }
 

@@ -135,7 +135,8 @@ class ConfigReaderTest {
             .sites();
     assertEquals(List.of("localhost", "my_host.example"), sites.hosts());
     assertEquals(List.of("https://app.example", "http://[::1]:3000"), sites.origins());
-    assertEquals(AllowedSites.DEFAULT, ConfigReader.read(Map.of(), Map.of()).sites());
+    assertEquals(
+        AllowedSites.DEFAULT, ConfigReader.read(Map.of("host", "0.0.0.0"), Map.of()).sites());
   }
 
   @Test

@@ -166,8 +166,8 @@ class CrossSiteTest {
     assertEquals(403, client(write, "Host: a.example", "Origin: http://a.example").status());
     assertEquals(403, client(write, "Host: a.example", "Origin: null").status());
     for (String host : List.of("10.0.0.7:8080", "localhost:8080", "named.example")) {
+      assertEquals(2, client("PUT /kv/default/a", "Host: a.example").status() / 100);
       assertEquals(2, client(write, "Host: " + host, "Origin: http://" + host).status() / 100);
-      client("PUT /kv/default/a", "Host: a.example");
     }
     close();
     start(List.of(), List.of());

@@ -96,6 +96,22 @@ class KeysOnAdminPortsTest {
   }
 
   @Test
+  void reportsNameKeysOnlyOverTlsIfClientsNeedIt() throws IOException {
+    try (var servers = new ClosedServers(folder, AccessMode.OPEN, true, HttpLimits.DEFAULT)) {
+      overTls(servers, "POST /admin/upgrade");
+      overTls(servers, "GET /kv/default/orders/17");
+      servers.ports.cluster.compared(1, 101L);
+
+      for (String report : List.of("GET /admin/comparison", "GET /admin/top")) {
+        assertTrue(overTls(servers, report).text().contains("orders/17"), report);
+        Response plain = servers.ports.admin(report);
+        assertEquals(200, plain.status());
+        assertFalse(plain.text().contains("orders/17"), plain::text);
+      }
+    }
+  }
+
+  @Test
   void anObservingNodeCountsThePortAndTheMissingGrant() throws IOException {
     try (var servers = new ClosedServers(folder, AccessMode.OBSERVE)) {
       String reader = ClosedServers.bearer(servers.user("reader", AdminLevel.NONE, READ));

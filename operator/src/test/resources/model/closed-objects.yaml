@@ -418,6 +418,8 @@ spec:
 apiVersion: "networking.k8s.io/v1"
 kind: "Ingress"
 metadata:
+  annotations:
+    nginx.ingress.kubernetes.io/proxy-next-upstream: "off"
   labels:
     app.kubernetes.io/component: "node"
     app.kubernetes.io/instance: "kv"

@@ -385,6 +385,7 @@ kind: "Ingress"
 metadata:
   annotations:
     example.com/owner: "shop"
+    nginx.ingress.kubernetes.io/proxy-next-upstream: "off"
   labels:
     app.kubernetes.io/component: "node"
     app.kubernetes.io/instance: "orders"

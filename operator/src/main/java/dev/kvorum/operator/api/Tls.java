@@ -26,7 +26,8 @@ public record Tls(
                 + " Disabled over Preferred to Required, and back the same way.")
         @Default("Disabled")
         Nodes nodes,
-    @JsonPropertyDescription("Required: port 8080 answers /health only, and clients use 8443. No other plain port carries rows either.")
+    @JsonPropertyDescription(
+            "Required: port 8080 answers /health only, and clients use 8443. No other plain port carries rows either.")
         @Default("Optional")
         Clients clients,
     @JsonPropertyDescription(

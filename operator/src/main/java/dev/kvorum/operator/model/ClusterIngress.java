@@ -12,8 +12,8 @@ import java.util.Optional;
 public final class ClusterIngress {
 
   /**
-   * Otherwise NGINX sends a PUT or DELETE that got no response to the next pod, which may apply it a
-   * second time. Other controllers ignore the annotation.
+   * Otherwise NGINX sends a PUT or DELETE that got no response to the next pod, which may apply it
+   * a second time. Other controllers ignore the annotation.
    */
   private static final String NGINX_RETRIES = "nginx.ingress.kubernetes.io/proxy-next-upstream";
 

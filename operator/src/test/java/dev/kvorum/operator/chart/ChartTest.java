@@ -94,7 +94,9 @@ class ChartTest {
   @Test
   void newClusterIsTheClosedSample() throws Exception {
     List<JsonNode> sample = Yaml.documents(Yaml.text("manifests/21-cluster-closed.yaml"));
-    List<JsonNode> objects = rendered("cluster.enabled=true", "cluster.namespace=shop", "cluster.spec.ingress.plain=true");
+    List<JsonNode> objects =
+        rendered(
+            "cluster.enabled=true", "cluster.namespace=shop", "cluster.spec.ingress.plain=true");
     assertEquals(one(sample, "KVCluster").path("spec"), one(objects, "KVCluster").path("spec"));
     assertEquals(
         one(sample, "KVUser").at("/spec/grants"), one(objects, "KVUser").at("/spec/grants"));

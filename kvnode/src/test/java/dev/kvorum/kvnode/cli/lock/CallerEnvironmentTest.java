@@ -78,7 +78,9 @@ class CallerEnvironmentTest {
   void withoutProcOnlyTheVariablesOfBashDifferToo() throws Exception {
     String launcher = Files.readString(Path.of("bin/kv")).replace("/proc/", "/no-proc/");
     Path kv = Files.writeString(home.resolve("bin/kv"), launcher);
-    assertEquals(Set.of("KVORUM_LOCK_TOKEN", "KV_LOCK_RUN", "PWD", "SHLVL", "_"), changedVariables("bash", kv));
+    assertEquals(
+        Set.of("KVORUM_LOCK_TOKEN", "KV_LOCK_RUN", "PWD", "SHLVL", "_"),
+        changedVariables("bash", kv));
   }
 
   private Set<String> changedVariables(String shell, Path kv) throws Exception {

@@ -28,7 +28,8 @@ record IncrementWriter(
     BackupRepository repository = writer.repository();
     Catalog catalog = repository.catalog();
     plain.check(catalog, repository.key(), cluster, keyspaces);
-    Optional<IncrementBase> base = IncrementBase.find(catalog, cluster, keyspaces, repository.key());
+    Optional<IncrementBase> base =
+        IncrementBase.find(catalog, cluster, keyspaces, repository.key());
     if (base.isEmpty()) {
       writer
           .err()

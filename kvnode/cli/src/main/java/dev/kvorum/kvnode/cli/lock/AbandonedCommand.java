@@ -20,12 +20,14 @@ import java.util.Set;
 final class AbandonedCommand {
 
   /**
-   * Has another value in each run, and workers inherit it. On Linux it reveals a worker whose parent
-   * has ended since {@code kv lock} last looked.
+   * Has another value in each run, and workers inherit it. On Linux it reveals a worker whose
+   * parent has ended since {@code kv lock} last looked.
    */
   static final String RUN_VARIABLE = "KV_LOCK_RUN";
 
-  /** Keeps the arguments within the system's limit. The oldest are named, and lead to the others. */
+  /**
+   * Keeps the arguments within the system's limit. The oldest are named, and lead to the others.
+   */
   private static final int PROCESSES_MAX = 2_000;
 
   private static final Duration POLL = Duration.ofMillis(50);
@@ -67,7 +69,8 @@ final class AbandonedCommand {
 
   /** The start time keeps a later process with the same id safe. */
   private static Optional<String> identity(ProcessHandle process) {
-    return ProcessInfo.of(process.pid()).map(info -> process.pid() + "@" + info.started().replace(' ', '-'));
+    return ProcessInfo.of(process.pid())
+        .map(info -> process.pid() + "@" + info.started().replace(' ', '-'));
   }
 
   private static String environment(ProcessHandle process) {

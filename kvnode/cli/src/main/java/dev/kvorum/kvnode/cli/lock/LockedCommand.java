@@ -133,7 +133,9 @@ final class LockedCommand {
         return code;
       }
       if (polls == POLLS_PER_SCAN) {
-        report("the command has ended, and the lock is held until its workers end: " + ProcessTree.ids(left));
+        report(
+            "the command has ended, and the lock is held until its workers end: "
+                + ProcessTree.ids(left));
       }
       checkLease();
       Thread.sleep(POLL);

@@ -70,7 +70,10 @@ final class Watchdog implements AutoCloseable {
   /** In a session of its own, the shell also survives a SIGKILL to our process group. */
   private static Process start() throws IOException {
     List<String> words = new ArrayList<>();
-    SETSID.stream().filter(Files::isExecutable).findFirst().ifPresent(at -> words.add(at.toString()));
+    SETSID.stream()
+        .filter(Files::isExecutable)
+        .findFirst()
+        .ifPresent(at -> words.add(at.toString()));
     words.addAll(List.of("/bin/sh", "-c", SCRIPT));
     var builder =
         new ProcessBuilder(words).redirectOutput(Redirect.DISCARD).redirectError(Redirect.INHERIT);

@@ -125,9 +125,9 @@ public final class CrossSiteFilter {
 
   /**
    * Whether this may be a page that has pointed its own name at this node. Each of its changes has
-   * an {@code Origin}, and never one with {@code https}, for which it lacks a certificate. Its reads
-   * look like those of a program, so they are refused only for keys on a forwarded admin port. Other
-   * requests may use any name, as those through an ingress or a sidecar proxy do.
+   * an {@code Origin}, and never one with {@code https}, for which it lacks a certificate. Its
+   * reads look like those of a program, so they are refused only for keys on a forwarded admin
+   * port. Other requests may use any name, as those through an ingress or a sidecar proxy do.
    */
   private boolean mayBeRebound(ServerRequest request) {
     ServerRequestHeaders headers = request.headers();

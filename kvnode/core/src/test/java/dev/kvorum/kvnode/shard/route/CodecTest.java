@@ -267,12 +267,7 @@ class CodecTest {
             "ttl-if-none-record",
             writerRecords(List.of(limitedAdds())),
             bytes -> WriterRecord.decode(bytes).encode()),
-        new Kind(
-            "kept-ttl-command",
-            List.of(
-                CommandCodec.encode(ScriptedLog.putKeepingTtl("a", "x")),
-                CommandCodec.encode(new WriteGroup(List.of(ScriptedLog.putKeepingTtl("a", "x"))))),
-            CodecTest::commandAgain),
+        new Kind("kept-ttl-command", DeadlineSamples.keepingPuts(), CodecTest::commandAgain),
         new Kind("dedupe", dedupeRecords(), bytes -> DedupeRecord.decode(bytes).encode()),
         new Kind(
             "counters",

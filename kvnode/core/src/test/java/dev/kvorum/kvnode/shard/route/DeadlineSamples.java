@@ -3,8 +3,11 @@ package dev.kvorum.kvnode.shard.route;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.bytes;
 
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.ScriptedLog;
+import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
+import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import java.util.List;
@@ -33,5 +36,10 @@ final class DeadlineSamples {
                     OptionalLong.of(9),
                     OptionalLong.of(77),
                     OptionalLong.empty()))));
+  }
+
+  static List<byte[]> keepingPuts() {
+    Command.Put put = ScriptedLog.putKeepingTtl("a", "x");
+    return List.of(CommandCodec.encode(put), CommandCodec.encode(new WriteGroup(List.of(put))));
   }
 }

@@ -54,7 +54,7 @@ final class RawHttp implements Closeable {
             method
                 + " "
                 + path
-                + " HTTP/1.1\r\nHost: test\r\nContent-Length: "
+                + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: "
                 + content.length
                 + "\r\n");
     headers.forEach((name, value) -> head.append(name).append(": ").append(value).append("\r\n"));

@@ -48,19 +48,20 @@ final class TtlRules {
   }
 
   private Lifetime ofUnrecorded(Row.Pair pair) {
-    String why =
-        switch (keyspace.defaultTtl()) {
-          case NONE -> "";
-          case SET -> "keyspace %s has a default TTL";
-          case UNKNOWN -> "the nodes are too old to say whether keyspace %s has a default TTL";
-        };
-    if (why.isEmpty()) {
-      return new Lifetime.Unstated();
-    }
-    throw CommandFailedException.usage(
+    return switch (keyspace.defaultTtl()) {
+      case NONE -> new Lifetime.Unstated();
+      case SET -> throw undecided(pair, "keyspace " + keyspace.name() + " has a default TTL");
+      case UNKNOWN ->
+          throw undecided(
+              pair, "the nodes are too old to say whether the keyspace has a default TTL");
+    };
+  }
+
+  private static CommandFailedException undecided(Row.Pair pair, String why) {
+    return CommandFailedException.usage(
         Row.place(pair.line(), Optional.of(pair.key()))
             + ": the file doesn't say whether this key was permanent, and "
-            + why.replace("%s", keyspace.name()),
+            + why,
         "Decide for all lines without an expiry: --ttl none makes their keys permanent, and --ttl"
             + " default gives them the keyspace's TTL.");
   }

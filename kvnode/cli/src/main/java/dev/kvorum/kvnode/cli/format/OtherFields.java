@@ -2,7 +2,10 @@ package dev.kvorum.kvnode.cli.format;
 
 import dev.kvorum.kvnode.text.TtlText;
 import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.DateTimeParseException;
+import java.time.format.ResolverStyle;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -63,6 +66,14 @@ final class OtherFields {
   /** The ways in which programs say that a key has no expiry, or a value no encoding. */
   private static final Set<String> NOTHING =
       Set.of("", "0", "-1", "null", "false", "none", NEVER, "utf-8", "utf8", "text", "plain");
+
+  /** Databases write an offset as +01 or +0100, too. */
+  private static final DateTimeFormatter TIME =
+      new DateTimeFormatterBuilder()
+          .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
+          .appendPattern("[XXX][XX][X]")
+          .toFormatter(Locale.ROOT)
+          .withResolverStyle(ResolverStyle.STRICT);
 
   private static final int WORD_CHARS_MAX = 9;
   private static final int NAMES_MAX = 1000;
@@ -143,7 +154,8 @@ final class OtherFields {
 
   private static long millis(JsonMember field, String form) {
     try {
-      long millis = Long.parseLong(field.digits().strip());
+      String text = field.digits().strip(); // pandas writes 5000.0 if a column has empty cells
+      long millis = Long.parseLong(text, 0, text.length() - (text.endsWith(".0") ? 2 : 0), 10);
       if (millis > 0) {
         return millis;
       }
@@ -161,7 +173,7 @@ final class OtherFields {
 
   private static long instant(JsonMember field) {
     try {
-      return OffsetDateTime.parse(field.text().strip().replace(' ', 'T'))
+      return OffsetDateTime.parse(field.text().strip().replace(' ', 'T'), TIME)
           .toInstant()
           .toEpochMilli();
     } catch (DateTimeParseException | ArithmeticException _) {

@@ -82,7 +82,9 @@ class ImportLifetimesTest {
     for (String text :
         List.of(
             row("\"ttlMs\":5000,\"expiresAtMillis\":1700000000000"),
-            "key,value,expiresAt,ttlMs\na,x,2023-11-14T22:13:20Z,5000\n")) {
+            "key,value,expiresAt,ttlMs\na,x,2023-11-14T22:13:20Z,5000\n",
+            "key,value,expiresAt,ttlMs\na,x,2023-11-14 23:13:20+0100,5000.0\n",
+            "key,value,expiresAt,ttlMs\na,x,2023-11-14 23:13:20.5+01,5000\n")) {
       ofStream(text).wrote(Map.of()).saidOnce("1 key is left out");
       assertEquals("5000", ofStream(text, "--restart-ttls").ttlOf("a"));
     }

@@ -86,7 +86,7 @@ class KeysPageTest {
 
     for (String shown : shownByKey.values()) {
       String value = "<i>" + shown.length() + "</i>";
-      browser.click(shown + " " + value.length() + " B");
+      clickRow(shown + " " + value.length() + " B");
       browser.await(shown + " is open", () -> value().equals(value));
       assertEquals(List.of(shown), browser.texts(".key-detail h2"));
       if (shown.length() == 1024) {
@@ -95,7 +95,7 @@ class KeysPageTest {
     }
     assertEquals(List.of(), browser.texts("main img, pre i"));
     for (String name : List.of("\\xff/", "../", "y".repeat(900) + "/", "z 4 B")) {
-      browser.click(name);
+      clickRow(name);
     }
     browser.await("the deep key is open", () -> value().equals("deep"));
   }
@@ -163,6 +163,12 @@ class KeysPageTest {
     proxy.answer("GET /kv/", Answer.json("{\"rows\":[],\"cursor\":\"AQ\"}"));
     browser.click("Try again");
     browser.awaitText("the next page may have more");
+  }
+
+  /** At the edge of the window the top bar or the list's footer would cover the row. */
+  private void clickRow(String name) {
+    browser.script("arguments[0].scrollIntoView({block: 'center'})", browser.control(name));
+    browser.click(name);
   }
 
   private void enter(String control) {

@@ -111,6 +111,26 @@ class LockTest {
     awaitEnd(command);
   }
 
+  /** An interrupt stands for any failure in kv, such as a lack of memory. */
+  @Test
+  void afterAFailureOfKvTheCommandEndsBeforeTheLockIsReleased() throws Exception {
+    Thread kv =
+        Thread.ofPlatform()
+            .start(
+                () -> typed().run("lock", "job", "--ttl=5s", "--", "sh", "-c", inFolder(STUBBORN)));
+    ProcessHandle command = command();
+    try {
+      kv.interrupt();
+      while (store.values.containsKey(JOB)) {
+        Thread.sleep(10);
+      }
+      assertTrue(hasEnded(command.pid()));
+      kv.join();
+    } finally {
+      command.destroyForcibly();
+    }
+  }
+
   /** Its shell may not see the end of one program first and begin the next. */
   @RepeatedTest(4)
   void aScriptWhoseLockIsTakenAwayGoesNoFurther() throws Exception {

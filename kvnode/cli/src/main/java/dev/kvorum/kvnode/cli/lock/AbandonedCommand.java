@@ -26,7 +26,8 @@ final class AbandonedCommand {
   static final String RUN_VARIABLE = "KV_LOCK_RUN";
 
   /**
-   * Keeps the arguments within the system's limit. The oldest are named, and lead to the others.
+   * Keeps the arguments within the system's limit. Only the oldest processes are named. The others
+   * are found as their descendants.
    */
   private static final int PROCESSES_MAX = 2_000;
 

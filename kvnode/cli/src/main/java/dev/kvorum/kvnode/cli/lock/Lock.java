@@ -173,7 +173,8 @@ public final class Lock implements Callable<Integer> {
     try {
       code = locked.run(leavesWorkers ? LockedCommand.Workers.LEAVE : LockedCommand.Workers.AWAIT);
     } finally {
-      wasLost = isLostAtRelease(lock);
+      // Beside a command that may still run, the lock is left to expire.
+      wasLost = !locked.mayStillRun() && isLostAtRelease(lock);
     }
     if (wasLost) {
       throw new CommandFailedException(

@@ -42,6 +42,9 @@ final class LockedCommand {
   /** The last signal that has asked the job to end. */
   private Optional<CaughtSignal> termination = Optional.empty();
 
+  /** While this is true, the watchdog must stay armed and the lock must not be released. */
+  private boolean mayStillRun;
+
   LockedCommand(List<String> words, Lock lock, CommandEnvironment commandEnvironment) {
     this.words = words;
     this.lock = lock;
@@ -55,8 +58,7 @@ final class LockedCommand {
    * @throws CommandFailedException if they were ended because the lock was at risk
    */
   int run(Workers workers) throws InterruptedException {
-    try (signals;
-        watchdog) {
+    try (signals) {
       if (commandEnvironment.ownsProcess()) {
         signals.install();
         tree.adoptOrphans(child -> signals.isCanary(child) || watchdog.is(child));
@@ -69,12 +71,53 @@ final class LockedCommand {
       if (termination.isPresent()) {
         return termination.get().exitCode();
       }
-      return awaitWorkers(awaitCommand(start(builder)), workers);
+      return supervise(builder, workers);
+    } finally {
+      if (!mayStillRun) {
+        watchdog.disarm();
+      }
     }
+  }
+
+  /** Whether {@link #run} has failed, and could not end the command either. */
+  boolean mayStillRun() {
+    return mayStillRun;
   }
 
   boolean wasAskedToEndBy(int signal) {
     return termination.filter(caught -> caught.number() == signal).isPresent();
+  }
+
+  private int supervise(ProcessBuilder builder, Workers workers) throws InterruptedException {
+    mayStillRun = true;
+    try {
+      int code = awaitWorkers(awaitCommand(start(builder)), workers);
+      mayStillRun = false;
+      return code;
+    } catch (CommandFailedException notStartedOrEnded) {
+      mayStillRun = false;
+      throw notStartedOrEnded;
+    } finally {
+      if (mayStillRun) {
+        endAfterFailure();
+      }
+    }
+  }
+
+  /**
+   * If this fails too, as for lack of memory, the watchdog ends the command when kv has exited. The
+   * deadline is fixed, because the lock is still being renewed.
+   */
+  private void endAfterFailure() throws InterruptedException {
+    long deadlineNanos = System.nanoTime() + lock.timeLeft().toNanos();
+    List<ProcessHandle> left =
+        tree.end(() -> System.nanoTime() - deadlineNanos >= 0, () -> Thread.sleep(POLL));
+    mayStillRun = !left.isEmpty();
+    report(
+        left.isEmpty()
+            ? "kv has failed, so its command was ended"
+            : "kv has failed, and these processes still run, perhaps as another user: "
+                + ProcessTree.ids(left));
   }
 
   private Process start(ProcessBuilder builder) {

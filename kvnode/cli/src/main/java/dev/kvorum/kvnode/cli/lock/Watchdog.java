@@ -19,9 +19,12 @@ import java.util.UUID;
  * its arguments. A JVM that waited all the time would cost memory, and the next {@code killall -9
  * java} would end it too.
  */
-final class Watchdog implements AutoCloseable {
+final class Watchdog {
 
-  /** Its words for Java are in variables, so that {@code pkill -f java} doesn't match it. */
+  /**
+   * The path of Java and the main class are in variables, so that {@code pkill -f java} doesn't
+   * match this shell.
+   */
   private static final String SCRIPT =
       """
       trap '' HUP INT QUIT TERM USR1 USR2 ALRM ABRT PIPE TSTP TTOU
@@ -62,8 +65,7 @@ final class Watchdog implements AutoCloseable {
   }
 
   /** Leaves the processes alone. */
-  @Override
-  public void close() {
+  void disarm() {
     shell.ifPresent(own -> own.destroyForcibly().onExit().join());
   }
 

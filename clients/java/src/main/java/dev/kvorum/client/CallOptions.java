@@ -113,7 +113,7 @@ final class CallOptions {
             case MIN -> option.number <= number(Kind.MAX, Long.MAX_VALUE);
             case TTL, TTL_IF_NONE ->
                 option.text.equals("none")
-                    || option.text.equals("keep")
+                    || option.equals(Option.keepTtl())
                     || (option.number >= TTL_MIN.toMillis() && option.number <= TTL_MAX.toMillis());
             case TIME_LEFT, CONSISTENCY, MAX_STALENESS, R, W, EXPLAIN, IDEMPOTENCY_KEY -> false;
           };

@@ -72,7 +72,7 @@ final class UpdateLoop {
     do {
       KeyRead read = read(get, deadlineNanos);
       Operation put = Operation.put(get.key(), next.apply(read.entry()), always(), options);
-      written = write(read.ifUnchanged(put), deadlineNanos);
+      written = writeIfUnchanged(read, put, deadlineNanos);
       if (written.isSuccess()) {
         return Entry.of(put.key(), put.value(), written.newVersion());
       }
@@ -94,16 +94,29 @@ final class UpdateLoop {
     return new KeyRead(old, reply, isKnown || reply.clusterKeepsTtls(), System.nanoTime());
   }
 
+  private Reply writeIfUnchanged(KeyRead read, Operation put, long deadlineNanos) {
+    try {
+      return write(read.ifUnchanged(put), deadlineNanos);
+    } catch (NotDoneException refusal) {
+      // A node of 0.1.0 doesn't know the parameter ttl, and a newer node waits for level 2.
+      boolean refusesTtls = refusal.is("bad-parameter") || refusal.is("not-available");
+      if (!refusesTtls || !read.mayBeOfLevel1() || put.options().setsTtl()) {
+        throw refusal;
+      }
+      return write(put.with(read.unchanged(), CallOptions.NONE), deadlineNanos);
+    }
+  }
+
   /**
-   * Only an atomic batch can check a deadline. A value that is too large for one goes unchecked.
+   * Only an atomic batch can check a deadline, and a request takes no TTL below a second. A value
+   * that is too large for such a batch goes unchecked, and its TTL is rounded up.
    */
   private Reply write(Operation put, long deadlineNanos) {
-    if (put.condition().ifDeadline.isEmpty()) {
-      return dispatcher.run(put, begin(put, deadlineNanos));
-    }
-    if (BatchLines.bytesMax(put) > ATOMIC_BYTES_MAX) {
-      return write(
-          put.with(put.condition().withDeadline(Optional.empty()), put.options()), deadlineNanos);
+    boolean needsBatch =
+        put.condition().ifDeadline.isPresent() || put.options().has(Option.Kind.TIME_LEFT);
+    if (!needsBatch || BatchLines.bytesMax(put) > ATOMIC_BYTES_MAX) {
+      Operation alone = put.with(put.condition().withDeadline(Optional.empty()), put.options());
+      return dispatcher.run(alone, begin(alone, deadlineNanos));
     }
     return AtomicCall.send(dispatcher, List.of(put), begin(put, deadlineNanos), CallOptions.NONE)
         .replies()

@@ -204,6 +204,16 @@ func perform(ctx context.Context, t *testing.T, shop *kvorum.Keyspace, call stri
 			tx.Put("a", value)
 			return err
 		})
+	case "recreate":
+		return shop.Transact(ctx, func(tx *kvorum.Tx) error {
+			value, err := tx.Get("a")
+			tx.Delete("a")
+			tx.Put("a", nil)
+			tx.Put("a", value)
+			tx.Delete("b")
+			tx.Put("b", value, kvorum.KeepTTL())
+			return err
+		})
 	case "batch", "large batch":
 		ops := []kvorum.Op{kvorum.OpPut("a", []byte("5")), kvorum.OpPut("b", []byte("5"))}
 		if call == "large batch" {

@@ -17,8 +17,9 @@ type Tx struct {
 	keyspace *Keyspace
 	get      func(key string) txRead
 	reads    map[string]txRead
-	writes   map[string]Op // nil when the function has returned
-	err      error         // forbids the commit, even if the function ignores it
+	writes   map[string]Op   // nil when the function has returned
+	deleted  map[string]bool // a later put of such a key has no TTL to keep
+	err      error           // forbids the commit, even if the function ignores it
 }
 
 // Transact runs a function as if nobody else used its keys meanwhile. Its writes take effect together
@@ -49,7 +50,7 @@ func (k *Keyspace) Transact(ctx context.Context, function func(*Tx) error) error
 
 func (k *Keyspace) runOnce(ctx context.Context, function func(*Tx) error, get func(string) txRead) (conflict *Error, err error) {
 	writes := map[string]Op{}
-	tx := &Tx{keyspace: k, get: get, reads: map[string]txRead{}, writes: writes}
+	tx := &Tx{keyspace: k, get: get, reads: map[string]txRead{}, writes: writes, deleted: map[string]bool{}}
 	err = function(tx)
 	tx.writes = nil
 	if tx.err != nil || errors.Is(err, ErrOutcomeUnknown) {
@@ -58,14 +59,14 @@ func (k *Keyspace) runOnce(ctx context.Context, function func(*Tx) error, get fu
 	if err != nil {
 		clear(writes)
 	}
-	_, failed := k.Atomic(ctx, commitOps(tx.reads, writes)...)
+	_, failed := k.Atomic(ctx, commitOps(tx.reads, writes, tx.deleted)...)
 	if errors.Is(failed, ErrConditionFailed) {
 		return lastAttempt(failed), nil
 	}
 	return nil, cmp.Or(failed, err)
 }
 
-func commitOps(reads map[string]txRead, writes map[string]Op) (ops []Op) {
+func commitOps(reads map[string]txRead, writes map[string]Op, deleted map[string]bool) (ops []Op) {
 	if len(writes) == 0 && len(reads) < 2 {
 		return nil // a single read is of one moment
 	}
@@ -75,7 +76,7 @@ func commitOps(reads map[string]txRead, writes map[string]Op) (ops []Op) {
 			unchanged = IfAbsent()
 		}
 		if write, ok := writes[key]; ok {
-			if write.kind == "put" && (write.member("ttl") == "" || write.keepsTTL()) {
+			if write.kind == "put" && !deleted[key] && (write.member("ttl") == "" || write.keepsTTL()) {
 				write.options = read.keepingTTL()
 			}
 			write.options = append(write.options, unchanged)
@@ -102,16 +103,24 @@ func (tx *Tx) Get(key string) ([]byte, error) {
 }
 
 // Put sets a key at the commit. It takes [TTL] or [KeepTTL]. Without them, a key that the function has
-// read keeps its TTL, and any other key is replaced as by [Keyspace.Put].
+// read keeps its TTL, and any other key is replaced as by [Keyspace.Put]. A key that the function has
+// deleted has no TTL left to keep.
 func (tx *Tx) Put(key string, value []byte, options ...Option) {
 	if slices.ContainsFunc(options, func(option Option) bool { return option.member != "ttl" }) {
 		tx.err = errors.New("kvorum: a put in a transaction takes only TTL or KeepTTL")
 	}
-	tx.write(OpPut(key, slices.Clone(value), slices.Clone(options)...))
+	put := OpPut(key, slices.Clone(value), slices.Clone(options)...)
+	if tx.deleted[key] && put.keepsTTL() {
+		put.options = nil
+	}
+	tx.write(put)
 }
 
 // Delete removes a key at the commit. The key need not exist.
-func (tx *Tx) Delete(key string) { tx.write(OpDelete(key)) }
+func (tx *Tx) Delete(key string) {
+	tx.write(OpDelete(key))
+	tx.deleted[key] = true
+}
 
 // Require makes the transaction fail with [ErrLockLost] unless the lock is held at the commit.
 func (tx *Tx) Require(lock *Lock) {

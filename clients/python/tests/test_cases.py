@@ -40,6 +40,8 @@ def perform(shop, call, items):
         case "transact":
             # The blocking `transact` can't run on the event loop that `connect` may have put behind it.
             kvorum._blocking.finish(shop._inner.transact(rewrite))
+        case "recreate":
+            kvorum._blocking.finish(shop._inner.transact(recreate))
         case "batch" | "large batch":
             large = [kvorum.Put("large", bytes(2**20 + 1))] if call == "large batch" else []
             write_batch(shop, [kvorum.Put("a", "5"), *large, kvorum.Put("b", "5")], items)
@@ -55,6 +57,15 @@ def perform(shop, call, items):
 
 async def rewrite(tx):
     tx.put("a", await tx.get("a"))
+
+
+async def recreate(tx):
+    value = await tx.get("a")
+    tx.delete("a")
+    tx.put("a", "")
+    tx.put("a", value)
+    tx.delete("b")
+    tx.put("b", value, keep_ttl=True)
 
 
 def write_batch(shop, puts, items):

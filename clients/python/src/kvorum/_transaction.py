@@ -47,6 +47,7 @@ class AsyncTransaction:
         self._read_times: dict[str, float] = {}
         self._locks: dict[str, Operation] = {}
         self._writes: dict[str, Operation] = {}
+        self._deleted: set[str] = set()
 
     async def get(self, key: Data) -> bytes | None:
         """Sees the transaction's own writes."""
@@ -56,12 +57,17 @@ class AsyncTransaction:
         return entry.value if entry else None
 
     def put(self, key: Data, value: Data, *, ttl: Seconds | None = None, keep_ttl: bool = False) -> None:
-        """Without `ttl`, a key that the function has read keeps its TTL. Any other key does so with `keep_ttl`."""
-        self._write(Put(key, to_bytes(value), ttl=ttl, keep_ttl=keep_ttl))
+        """Without `ttl`, a key that the function has read keeps its TTL. Any other key does so with `keep_ttl`.
+
+        A key that the function has deleted has no TTL left to keep.
+        """
+        put = Put(key, to_bytes(value), ttl=ttl, keep_ttl=keep_ttl)
+        self._write(replace(put, keep_ttl=False) if ttl is None and to_text(key) in self._deleted else put)
 
     def delete(self, key: Data) -> None:
         """The key need not exist."""
         self._write(Delete(key))
+        self._deleted.add(to_text(key))
 
     def require(self, lock: AsyncLock) -> None:
         """Makes the transaction fail with `LockLostError` unless the lock is held at the commit."""
@@ -114,7 +120,7 @@ class AsyncTransaction:
     def _if_unchanged(self, key: str, operation: Operation) -> Operation:
         """Returns the operation on the condition that the key is as it was read."""
         entry = self._reads[key]
-        if isinstance(operation, Put) and operation.ttl is None:
+        if isinstance(operation, Put) and operation.ttl is None and key not in self._deleted:
             operation = self._keeping_ttl(operation, entry) if entry else replace(operation, keep_ttl=False)
         return replace(operation, if_match=entry.etag if entry else ANY, if_absent=not entry)
 

@@ -9,7 +9,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
@@ -25,6 +27,7 @@ public final class Transaction {
   private final Function<byte[], Reply> reader;
   private final Map<byte[], KeyRead> reads = new TreeMap<>(Arrays::compareUnsigned);
   private final Map<byte[], Operation> writes = new TreeMap<>(Arrays::compareUnsigned);
+  private final Set<byte[]> deleted = new TreeSet<>(Arrays::compareUnsigned);
   private int keys;
   private boolean isOver;
 
@@ -56,6 +59,7 @@ public final class Transaction {
   /**
    * Writes a key at the commit. The last write of a key counts. A key that the function has read
    * keeps its TTL, unless an option sets one. Any other key is replaced as by {@link Keyspace#put}.
+   * A key that the function has deleted has no TTL left to keep.
    *
    * @param options {@link Option#ttl}, {@link Option#noTtl}, {@link Option#keepTtl}
    */
@@ -98,6 +102,9 @@ public final class Transaction {
     requireRunning();
     if (!writes.containsKey(operation.key()) && !reads.containsKey(operation.key())) {
       countKey();
+    }
+    if (operation.type() == Operation.Type.DELETE) {
+      deleted.add(operation.key());
     }
     writes.put(operation.key(), operation);
     return this;
@@ -142,6 +149,11 @@ public final class Transaction {
   /** A check beside it would count the key's value twice towards the limit of a batch. */
   private Operation ifUnchanged(Operation write) {
     KeyRead found = reads.get(write.key());
+    if (deleted.contains(write.key())) {
+      return write.with(
+          found == null ? always() : found.unchanged(),
+          write.options().keepsTtl() ? CallOptions.NONE : write.options());
+    }
     return found == null ? write : found.ifUnchanged(write);
   }
 

@@ -118,6 +118,7 @@ final class SharedCaseRun implements AutoCloseable {
         case "atomic" -> shop.atomic().put("a", "5").commit();
         case "keeping" -> shop.atomic().put("a", "5", Option.keepTtl()).commit();
         case "transact" -> shop.transact(tx -> tx.put("a", tx.get("a").orElseThrow().text()));
+        case "recreate" -> shop.transact(SharedCaseRun::recreate);
         case "scan" -> shop.scan(Range.prefix("")).forEach(entry -> items.add(entry.key()));
         case "batch" -> batch(List.of("a", "b"));
         case "large batch" -> batch(List.of("a", "large", "b"));
@@ -129,6 +130,15 @@ final class SharedCaseRun implements AutoCloseable {
     } catch (OutcomeUnknownException e) {
       return "unknown";
     }
+  }
+
+  private static Transaction recreate(Transaction tx) {
+    String value = tx.get("a").orElseThrow().text();
+    return tx.delete("a")
+        .put("a", "")
+        .put("a", value)
+        .delete("b")
+        .put("b", value, Option.keepTtl());
   }
 
   /**

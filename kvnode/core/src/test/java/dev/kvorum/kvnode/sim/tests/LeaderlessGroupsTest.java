@@ -77,6 +77,20 @@ class LeaderlessGroupsTest {
   }
 
   @Test
+  void aPutThatKeepsTheTtlIsAPlainPut() {
+    write(node, put("a", "1"));
+
+    assertEquals("Replaced", write(node, keeping("a", "2")));
+    assertEquals("Replaced Replaced", write(node, keeping("b", "3"), put("c", "4")));
+    assertEquals("2 3 4", read(node, 100, "a", "b", "c"));
+  }
+
+  private static Command.Write keeping(String key, String value) {
+    return Command.Put.keepingTtl(
+        SimClient.bytes(key), SimClient.bytes(value), new Condition.Always(), Optional.empty());
+  }
+
+  @Test
   void readsEndBeforeAValueThatDoesNotFit() {
     write(node, put("a", "123"), put("b", "456"), put("c", "789"));
 

@@ -7,6 +7,7 @@ import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 
 /**
  * How long a key is to live, and how long it still does.
@@ -28,29 +29,25 @@ public final class TimeToLive {
 
   /** The TTL that a request asks for, in milliseconds, 0 for ever; empty if it asks for none. */
   public static OptionalLong of(QueryParameters parameters) {
-    return of(parameters, TtlText.FORM);
+    return parse(parameters, TtlText::parse, TtlText.FORM).orElse(OptionalLong.empty());
   }
 
-  /** Whether a put asks that its key keeps its TTL. */
-  public static boolean isKept(QueryParameters parameters) {
-    return TtlText.KEEP.equals(parameters.text(PARAMETER).orElse(null));
+  /** As {@link #of}, for a put, which may also keep the key's TTL. */
+  public static PutTtl ofPut(QueryParameters parameters) {
+    return parse(parameters, PutTtl::parse, TtlText.FORM_OF_PUT)
+        .orElseGet(() -> PutTtl.of(OptionalLong.empty()));
   }
 
-  /** As {@link #of}, for a put whose TTL is not {@link #isKept kept}. */
-  public static OptionalLong ofPut(QueryParameters parameters) {
-    return of(parameters, TtlText.FORM_OF_PUT);
+  private static <T> Optional<T> parse(
+      QueryParameters parameters, Function<String, Optional<T>> parser, String form) {
+    return parameters
+        .text(PARAMETER)
+        .map(text -> parser.apply(text).orElseThrow(() -> bad(text, form)));
   }
 
-  private static OptionalLong of(QueryParameters parameters, String form) {
-    Optional<String> text = parameters.text(PARAMETER);
-    return text.isEmpty()
-        ? OptionalLong.empty()
-        : TtlText.parse(text.get())
-            .orElseThrow(
-                () ->
-                    QueryParameters.bad(
-                        PARAMETER,
-                        "takes %s, not '%s'.".formatted(form, QueryParameters.quoted(text.get()))));
+  private static Problem.ProblemException bad(String text, String form) {
+    return QueryParameters.bad(
+        PARAMETER, "takes %s, not '%s'.".formatted(form, QueryParameters.quoted(text)));
   }
 
   static Header header(long millis) {

@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.http.common.EntityTags.Comparison;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.Preconditions;
+import dev.kvorum.kvnode.http.common.PutTtl;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.text.Base64Text;
 import dev.kvorum.kvnode.text.TtlText;
@@ -151,10 +152,7 @@ final class BatchParser {
         }
         yield new BatchLine.Write(
             new Command.Touch(
-                key,
-                ttl(members, TtlText.FORM).orElseThrow(),
-                preconditions.shardCondition(),
-                Optional.empty()),
+                key, ttl(members).orElseThrow(), preconditions.shardCondition(), Optional.empty()),
             preconditions);
       }
     };
@@ -174,13 +172,18 @@ final class BatchParser {
               + limits.valueBytesMax()
               + " are allowed.");
     }
-    boolean keepsTtl =
-        TtlText.KEEP.equals(members.get(BatchField.TTL)) && !members.containsKey(BatchField.TTL_MS);
-    OptionalLong ttl = keepsTtl ? OptionalLong.empty() : ttl(members, TtlText.FORM_OF_PUT);
     return new BatchLine.Write(
-        new Command.Put(
-            key, value, ttl, keepsTtl, preconditions.shardCondition(), Optional.empty()),
+        ttlOfPut(members).command(key, value, preconditions.shardCondition(), Optional.empty()),
         preconditions);
+  }
+
+  private static PutTtl ttlOfPut(Map<BatchField, String> members) throws BadLine {
+    String text = members.get(BatchField.TTL);
+    if (text == null || members.containsKey(BatchField.TTL_MS)) {
+      return PutTtl.of(ttl(members));
+    }
+    return PutTtl.parse(text)
+        .orElseThrow(() -> new BadLine("ttl takes " + TtlText.FORM_OF_PUT + "."));
   }
 
   private static BatchLine add(
@@ -195,19 +198,18 @@ final class BatchParser {
             name -> Optional.ofNullable(members.get(BatchField.of(name))),
             (name, what) -> new BadLine(name + " " + what));
     return new BatchLine.Write(
-        increment.command(
-            key, ttl(members, TtlText.FORM), preconditions.shardCondition(), Optional.empty()),
+        increment.command(key, ttl(members), preconditions.shardCondition(), Optional.empty()),
         preconditions);
   }
 
-  private static OptionalLong ttl(Map<BatchField, String> members, String form) throws BadLine {
+  private static OptionalLong ttl(Map<BatchField, String> members) throws BadLine {
     String text = members.get(BatchField.TTL);
     String millis = members.get(BatchField.TTL_MS);
     if (text != null && millis != null) {
       throw new BadLine("ttl and ttlMs are given: give one of them.");
     }
     if (text != null) {
-      return TtlText.parse(text).orElseThrow(() -> new BadLine("ttl takes " + form + "."));
+      return TtlText.parse(text).orElseThrow(() -> new BadLine("ttl takes " + TtlText.FORM + "."));
     }
     if (millis == null) {
       return OptionalLong.empty();

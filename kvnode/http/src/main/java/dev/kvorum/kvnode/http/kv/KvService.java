@@ -16,6 +16,7 @@ import dev.kvorum.kvnode.http.common.Preconditions;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
+import dev.kvorum.kvnode.http.common.PutTtl;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.common.TimeToLive;
 import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
@@ -32,7 +33,6 @@ import io.helidon.webserver.http.ServerRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -184,8 +184,7 @@ public final class KvService implements Gate.Guarded {
     QueryParameters queryParameters = query(request, PUT_PARAMETERS);
     byte[] key = key(pathKey, queryParameters);
     caller.require(Right.WRITE, keyspace, key);
-    boolean keepsTtl = TimeToLive.isKept(queryParameters);
-    OptionalLong ttl = keepsTtl ? OptionalLong.empty() : TimeToLive.ofPut(queryParameters);
+    PutTtl ttl = TimeToLive.ofPut(queryParameters);
     WriteParameters options = WriteParameters.of(queryParameters, request.headers(), limits);
     ConditionalWrites writes = writesFor(keyspace, queryParameters);
     // The body is read after all other checks: a client that waits for "100 Continue" then sends
@@ -196,9 +195,7 @@ public final class KvService implements Gate.Guarded {
             limits.valueBytesMax(),
             bodies,
             System.nanoTime() + WaitBudget.restNanos(options.timeout()))) {
-      var put =
-          new Command.Put(
-              key, body.value(), ttl, keepsTtl, options.condition(), options.requestId());
+      var put = ttl.command(key, body.value(), options.condition(), options.requestId());
       return write(request, writes, keyspace, put, options);
     }
   }

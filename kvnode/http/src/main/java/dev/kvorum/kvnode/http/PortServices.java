@@ -153,7 +153,10 @@ final class PortServices {
   Service plainAdmin() {
     if (security.requiresTlsOfClients()) {
       Gate.Guarded withoutRows =
-          (request, caller) -> admin.answer(request, caller.withoutRequiredTls());
+          (request, caller) -> {
+            caller.markPlainPort();
+            return admin.answer(request, caller);
+          };
       return admin(gate.guardPlain(withoutRows, ADMIN_NEEDS_TLS), _ -> ADMIN_KEYS_NEED_TLS);
     }
     // The outer gate only closes the port where access is enforced: keys have a gate of their own.

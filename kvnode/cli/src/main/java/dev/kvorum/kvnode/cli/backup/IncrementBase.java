@@ -12,10 +12,10 @@ record IncrementBase(Catalog catalog, BackupName backup, List<BackupName> increm
   /**
    * The newest verified backup of a cluster that is of all keyspaces, or has the named ones. There
    * is none if that backup is archived, because a new increment must be restorable at once. An
-   * older backup is no substitute: {@link Catalog} doesn't look for new increments there.
+   * older backup is no substitute: {@link Catalog} doesn't look for new increments there. Without a
+   * key, the result is empty if an encrypted backup is newer than the suitable one.
    *
    * @param keyspaces none for all
-   * @param key without one, there is none behind an encrypted backup either
    */
   static Optional<IncrementBase> find(
       Catalog catalog, String cluster, List<String> keyspaces, Optional<BackupKey> key)

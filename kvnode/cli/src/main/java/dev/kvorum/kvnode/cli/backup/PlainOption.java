@@ -23,7 +23,9 @@ final class PlainOption {
     return isGiven;
   }
 
-  /** An option that stayed in a job beside its key would switch the check off unnoticed. */
+  /**
+   * If {@code --plain} stayed in a job that has a key, a later loss of that key would go unnoticed.
+   */
   void refuseBesideKey(BackupRepository repository) {
     if (isGiven && repository.key().isPresent()) {
       throw CommandFailedException.usage(

@@ -46,9 +46,8 @@ public final class Caller {
   }
 
   /** Says that this request came to a plain port although clients need TLS. */
-  public Caller withoutRequiredTls() {
+  public void markPlainPort() {
     lacksRequiredTls = true;
-    return this;
   }
 
   /** The key of a request for one, once {@link #require} has passed it. */

@@ -46,6 +46,9 @@ final class LostCluster {
   /** The options without which {@code kv backup plan} ends with 8. */
   final Set<String> decisions = new HashSet<>();
 
+  /** Whether the target has encrypted backups of the cluster, and the pods have no key. */
+  boolean lacksBackupKey;
+
   /** Whether the old nodes find a quorum when they run. */
   boolean hasQuorum;
 
@@ -263,7 +266,9 @@ final class LostCluster {
     } else if (!text(pod, "/status/phase").matches("Running|Succeeded|Failed")) {
       kubernetes.merge(pod, "status: {phase: Running}");
     } else if (text(pod, "/status/phase").equals("Running")) {
-      if (arguments.contains("salvage")) {
+      if (arguments.contains("salvage") && lacksBackupKey && !arguments.contains("--plain")) {
+        end(pod, 8, "");
+      } else if (arguments.contains("salvage")) {
         salvage(pod, claims.getFirst());
       } else {
         end(pod, !arguments.contains("plan") || arguments.containsAll(decisions) ? 0 : 8, "");

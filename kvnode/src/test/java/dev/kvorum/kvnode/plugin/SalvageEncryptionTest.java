@@ -8,15 +8,29 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The pods of a salvage ask for the server-side encryption of the cluster's own bucket. */
+/** A salvage is encrypted as the cluster's backups are, by their key and by their bucket. */
 @Tag("slow")
 @Timeout(600)
 class SalvageEncryptionTest {
+
+  @Test
+  void withoutTheKeyOfEncryptedBackupsItNeedsTheOptionPlain(@TempDir Path scratch) {
+    var cluster = new LostCluster();
+    cluster.lacksBackupKey = true;
+
+    SalvageRun.of(cluster, scratch, "--to=s3://own")
+        .assertEnded(3, "(?s)are encrypted, and the pod has no key.*add --plain")
+        .assertNotPrinted("--leave-out");
+    SalvageRun plain = SalvageRun.of(cluster, scratch, "--plain", "--to=s3://own");
+
+    assertEquals(0, plain.code(), plain.output());
+  }
 
   @ParameterizedTest
   @CsvSource({"s3://own/salvage, UTC aws:kms alias/backups", "s3://other, UTC"})

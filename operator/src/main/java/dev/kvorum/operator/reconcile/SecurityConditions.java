@@ -71,7 +71,7 @@ record SecurityConditions(
     if (anyPod(pod -> pod.access() != Access.Mode.ENFORCED)) {
       open.put("AccessOpen", "requests need no token");
     }
-    if (anyPod(pod -> pod.nodes() != Tls.Nodes.REQUIRED)) {
+    if (anyPod(this::takesPlainPeers)) {
       open.put("PlainPeers", "nodes take plain connections from whoever claims to be a node");
     }
     IngressAccess ingress = cluster.getSpec().ingress();
@@ -79,7 +79,10 @@ record SecurityConditions(
         && ingress != null
         && ingress.enabled()
         && ingress.tlsSecretName() == null) {
-      open.put("PlainIngress", "tokens cross the ingress in the clear: set ingress.tlsSecretName");
+      open.put(
+          "PlainIngress",
+          "the ingress has no certificate, so tokens reach it in the clear unless a load balancer ends TLS before it"
+              + (Boolean.TRUE.equals(ingress.plain()) ? "" : ": set ingress.tlsSecretName"));
     }
     if (!open.isEmpty()) {
       return metadata.condition(
@@ -97,6 +100,18 @@ record SecurityConditions(
         true,
         "Secured",
         "nodes require TLS, and requests need a token" + plain + gateway);
+  }
+
+  /** Since 0.8.0, a node whose clients need TLS takes Preferred as Required, and reports that. */
+  private boolean takesPlainPeers(NodeSecurity pod) {
+    return switch (pod.nodes()) {
+      case DISABLED -> true;
+      case PREFERRED ->
+          pod.clients() != Tls.Clients.REQUIRED
+              || observation.statuses().values().stream()
+                  .anyMatch(status -> status.security().tlsNodes().equals("preferred"));
+      case REQUIRED -> false;
+    };
   }
 
   private boolean anyPod(Predicate<NodeSecurity> is) {

@@ -54,6 +54,23 @@ class SecurityConditionsTest {
   }
 
   @Test
+  void nodesWhoseClientsNeedTlsTakeNoPlainPeersUnlessTheyAreOld() {
+    String spec = "tls: {nodes: Preferred, clients: Required}";
+    security.put("tlsNodes", "required");
+    assertEquals("False AccessOpen: requests need no token", condition("Secured", spec, spec));
+    security.put("tlsNodes", "preferred");
+    assertTrue(condition("Secured", spec, spec).contains("nodes take plain connections"));
+  }
+
+  @Test
+  void anIngressThatMayBePlainIsNotAccusedOfWhatTheOperatorCannotSee() {
+    assertEquals(
+        "False PlainIngress: the ingress has no certificate, so tokens reach it in the clear unless"
+            + " a load balancer ends TLS before it",
+        condition("Secured", CLOSED + ", ingress: {enabled: true, plain: true}", CLOSED));
+  }
+
+  @Test
   void warningBeginsThreeWeeksBeforeCertificateOrCaExpires() {
     certificates = expiringIn(22, 3000);
     assertEquals(Optional.empty(), conditions(CLOSED, CLOSED).expiring(NOW));

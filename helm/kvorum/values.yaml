@@ -90,9 +90,10 @@ cluster:
       size: 1Gi
       # For volumes that ignore fsGroup. Otherwise set it to false; then no container runs as root.
       chown: true
-    # A new cluster that needs tokens is refused until you set host and tlsSecretName, or enabled: false, or for a trial plain: true.
-    ingress:
-      enabled: true
+    # While this is empty, a new cluster that needs tokens gets no ingress, a new open one gets one, and a cluster that exists stays as it
+    # is. Set host and tlsSecretName, or for a trial plain: true, to get an ingress. enabled: false removes it.
+    # helm template can't see the cluster, and so always enables the ingress: there, choose one of the three for a new cluster.
+    ingress: {}
 
 # Becomes spec.backup of the cluster above: docs/operate/kubernetes-backup.md. Without to or claimName there are no backups.
 backup:

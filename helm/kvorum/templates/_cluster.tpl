@@ -32,7 +32,33 @@ left its data is not new: it was open unless it has left its CAs, too.
   {{- with get $.Values $name }}{{ $_ := set $defaults $name (deepCopy .) }}{{ end }}
 {{- end }}
 {{- with include "kvorum.backup.spec" . }}{{ $_ := set $defaults "backup" (fromJson .) }}{{ end }}
-{{- toYaml (mergeOverwrite $defaults (deepCopy .Values.cluster.spec)) }}
+{{- $spec := mergeOverwrite $defaults (deepCopy .Values.cluster.spec) }}
+{{- if and (kindIs "map" $spec.ingress) (not (hasKey $spec.ingress "enabled")) }}
+  {{- $_ := set $spec.ingress "enabled" (not (include "kvorum.cluster.omitsIngress" (list . $spec))) }}
+{{- end }}
+{{- toYaml $spec }}
+{{- end }}
+
+{{/*
+Not empty if the cluster gets no ingress, although the values don't disable it. It takes the root context and the spec. That happens only
+if the values set nothing of the ingress:
+- A cluster that exists keeps its ingress, or stays without one.
+- A new cluster that needs tokens gets none, because tokens would cross it in the clear.
+- helm template, and so Argo CD, can't see whether the cluster exists: even the lookup of a list is empty there. The ingress then stays, so
+  that a running cluster doesn't lose it. The CRD refuses a new cluster that needs tokens, and names the choices.
+*/}}
+{{- define "kvorum.cluster.omitsIngress" -}}
+{{- $spec := last . }}
+{{- with first . }}
+{{- if and (empty $spec.ingress) (.Capabilities.APIVersions.Has "kvorum.dev/v1alpha1/KVCluster") }}
+  {{- $found := include "kvorum.cluster.existing" . | fromJson }}
+  {{- if $found }}
+    {{- if not (dig "spec" "ingress" "enabled" false $found) }}true{{ end }}
+  {{- else if eq (dig "access" "mode" "Open" $spec) "Enforced" }}
+    {{- if lookup "kvorum.dev/v1alpha1" "KVCluster" (include "kvorum.cluster.namespace" .) "" }}true{{ end }}
+  {{- end }}
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{/* Not empty if the cluster comes with the user app. */}}

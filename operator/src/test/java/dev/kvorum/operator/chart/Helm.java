@@ -16,10 +16,12 @@ public final class Helm {
 
   private final Program helm;
   private final Path scratch;
+  private final Path chart;
 
-  private Helm(Program helm, Path scratch) {
+  private Helm(Program helm, Path scratch, Path chart) {
     this.helm = helm;
     this.scratch = scratch;
+    this.chart = chart;
   }
 
   /**
@@ -28,7 +30,7 @@ public final class Helm {
    * @param scratch a directory for its output
    */
   public static Helm orSkip(Path scratch) {
-    return new Helm(Program.orSkip("helm", "what the chart renders", scratch), scratch);
+    return new Helm(Program.orSkip("helm", "what the chart renders", scratch), scratch, CHART);
   }
 
   public static boolean isThere() {
@@ -45,17 +47,12 @@ public final class Helm {
 
   Program.Answer template(List<String> options, String... values)
       throws IOException, InterruptedException {
-    return template(CHART, options, values);
+    return template(chart, options, values);
   }
 
   /** {@code helm template} leaves the notes out, so a copy of the chart puts them in an object. */
   String notes(String... values) throws IOException, InterruptedException {
-    Path copy = Files.createTempDirectory(scratch, "notes").resolve("kvorum");
-    try (Stream<Path> files = Files.walk(CHART)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, copy.resolve(CHART.relativize(file)));
-      }
-    }
+    Path copy = copyOfChart();
     Files.writeString(
         copy.resolve("templates/notes.yaml"),
         "notes: {{ include (print .Template.BasePath \"/NOTES.txt\") . | toJson }}");
@@ -67,10 +64,39 @@ public final class Helm {
         .asText();
   }
 
-  private Program.Answer template(Path chart, List<String> options, String... values)
+  /**
+   * Renders a copy of the chart whose lookups of clusters get an answer, as in {@code helm
+   * upgrade}.
+   *
+   * @param cluster the KVCluster as JSON, or {@code {}} for none
+   */
+  Helm seeing(String cluster) throws IOException {
+    Path copy = copyOfChart();
+    Path file = copy.resolve("templates/_cluster.tpl");
+    String lookup =
+        "lookup \"kvorum.dev/v1alpha1\" \"KVCluster\" (include \"kvorum.cluster.namespace\" .) ";
+    Files.writeString(
+        file,
+        Files.readString(file)
+            .replace(lookup + ".Values.cluster.name", "fromJson `" + cluster + "`")
+            .replace(lookup + "\"\"", "dict \"items\" list"));
+    return new Helm(helm, scratch, copy);
+  }
+
+  private Path copyOfChart() throws IOException {
+    Path copy = Files.createTempDirectory(scratch, "chart").resolve("kvorum");
+    try (Stream<Path> files = Files.walk(chart)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(chart.relativize(file)));
+      }
+    }
+    return copy;
+  }
+
+  private Program.Answer template(Path folder, List<String> options, String... values)
       throws IOException, InterruptedException {
     List<String> command =
-        new ArrayList<>(List.of("template", "kvorum", chart.toString(), "-n", "kvorum-system"));
+        new ArrayList<>(List.of("template", "kvorum", folder.toString(), "-n", "kvorum-system"));
     // A helm that was built without release settings assumes an old Kubernetes version.
     command.addAll(List.of("--kube-version", "1.34.0"));
     command.addAll(options);

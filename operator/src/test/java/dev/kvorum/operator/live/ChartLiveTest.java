@@ -38,14 +38,11 @@ class ChartLiveTest {
     List<String> install = List.of("install", "kvorum", "../helm/kvorum", "--take-ownership");
     List<String> upgrade = List.of("upgrade", "kvorum", "../helm/kvorum");
     List<String> first =
-        List.of(
-            "operator.replicas=0",
-            "crd.install=false",
-            "cluster.enabled=true",
-            "cluster.spec.ingress.plain=true");
+        List.of("operator.replicas=0", "crd.install=false", "cluster.enabled=true");
     done(helm(server, namespace, install, first));
     KVCluster cluster = cluster(server, namespace);
     assertEquals(4, cluster.getSpec().shards());
+    assertEquals(false, cluster.getSpec().ingress().enabled());
 
     List<String> shards = List.of("cluster.spec.shards=8");
     Program.Answer forgetful = helm(server, namespace, upgrade, shards);

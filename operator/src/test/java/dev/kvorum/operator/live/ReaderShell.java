@@ -37,6 +37,8 @@ final class ReaderShell {
             *) words+=("$word") ;;
           esac
         done
+        # Unlike a real upgrade, helm template gives a new cluster an ingress, which needs a choice.
+        words+=(--set cluster.spec.ingress.plain=true)
         command helm "${words[@]}" --skip-tests --kube-version 1.34.0 \\
           --api-versions kvorum.dev/v1alpha1/KVCluster,kvorum.dev/v1alpha1/KVUser
       }

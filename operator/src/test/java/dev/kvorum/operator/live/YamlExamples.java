@@ -54,10 +54,7 @@ final class YamlExamples {
 
   /** The values of the cluster and of its backups count only if the chart has a cluster. */
   static Example chartWith(String options) {
-    String cluster =
-        OF_THE_CLUSTER.matcher(options).find()
-            ? CHART_CLUSTER + " --set cluster.spec.ingress.plain=true "
-            : "";
+    String cluster = OF_THE_CLUSTER.matcher(options).find() ? CHART_CLUSTER + " " : "";
     return new Example.Chart("helm install kvorum helm/kvorum " + cluster + options);
   }
 

@@ -92,8 +92,22 @@ class SnapshotVerbsTest {
           List.of(
               "key,value,key64,value64,expiresAt,ttlMs,export",
               "u/1,v,,,never,,begin",
-              "u/2,v,,,1970-01-01T00:00:06Z,5000,end"),
+              "u/2,v,,,1970-01-01T00:00:06Z,5000,part"),
           Files.readAllLines(folder.resolve("a.csv")));
+    }
+  }
+
+  @Test
+  void anExportWhoseRangeEndsAtItsLimitIsComplete() throws IOException {
+    try (var node = adminPort("raft")) {
+      var command = new ScriptedCommand(folder);
+      assertEquals(
+          0,
+          command.run(
+              "export --snapshot --prefix u/ --end u/3 --limit 2 -o DIR/a.csv", node.url()));
+      assertEquals(
+          "u/2,v,,,1970-01-01T00:00:06Z,5000,end",
+          Files.readAllLines(folder.resolve("a.csv")).getLast());
     }
   }
 

@@ -186,7 +186,11 @@ public final class Export implements Callable<Integer> {
           progress.add(1);
         }
       }
-      complete(writer);
+      if (pages.cursor().isPresent()) {
+        writer.endAsPart();
+      } else {
+        complete(writer);
+      }
     }
     pages
         .cursor()
@@ -206,7 +210,11 @@ public final class Export implements Callable<Integer> {
         writer.write(row.get());
         progress.add(1);
       }
-      complete(writer);
+      if (rows == limit && snapshot.next().isPresent()) {
+        writer.endAsPart();
+      } else {
+        complete(writer);
+      }
     }
     return rows;
   }

@@ -43,6 +43,14 @@ public final class ExportWriter implements Closeable {
     }
   }
 
+  /** Marks the end of a file that lacks the rest of its range, so that an import asks first. */
+  public void endAsPart() throws IOException {
+    if (held.isPresent()) {
+      writer.write(held.get(), Optional.of(ExportMark.PART));
+      held = Optional.empty();
+    }
+  }
+
   private void writeHeld() throws IOException {
     if (held.isPresent()) {
       writer.write(held.get(), rows == 1 ? Optional.of(ExportMark.BEGIN) : Optional.empty());

@@ -40,18 +40,13 @@ record JsonRow(long line, List<JsonMember> members) {
 
   /**
    * A row from a file of rejects loses its old line and reason, as it gets new ones. It also loses
-   * the mark of an export's first row, with which the rejects would look incomplete.
+   * the mark of an export's first or last row, with which the rejects would look incomplete.
    */
   Row.Malformed malformed(Optional<Content> key, String reason) {
     List<String> names = names();
     int first = names.indexOf("line") == 0 && names.indexOf("reason") == 1 ? 2 : 0;
     List<JsonMember> kept =
-        members.stream()
-            .skip(first)
-            .filter(
-                member ->
-                    !member.equals(JsonMember.string(ExportMark.FIELD, ExportMark.BEGIN.text())))
-            .toList();
+        members.stream().skip(first).filter(member -> !ExportMark.isMark(member)).toList();
     return new Row.Malformed(line, key, reason, JsonMember.toJson(kept));
   }
 }

@@ -120,6 +120,34 @@ class ReimportTest {
   }
 
   @Test
+  void anExportWithoutItsBeginningIsRefused() throws IOException {
+    String rows = "{\"key\":\"a\",\"value\":\"1\"}\n{\"key\":\"refused\",\"value\":\"2\"}\n";
+    for (String format : List.of("ndjson", "csv", "tsv")) {
+      String whole = printed(rows, "export --format=" + format);
+      String tail = whole.replaceFirst(".*begin.*\n", "").replace("refused", "b");
+      ofStream(tail).refused("the last row of an export, but not the first one");
+      ofStream(tail, "--incomplete").wrote(Map.of("b", "2"));
+      String rejects = rejectsOf(whole.replace("refused", ""));
+      assertFalse(rejects.contains("\"export\""), rejects);
+    }
+  }
+
+  @Test
+  void anExportThatALimitHasEndedIsAPart() throws IOException {
+    String first = "{\"key\":\"a\",\"value\":\"1\"}\n";
+    String second = "{\"key\":\"b\",\"value\":\"2\"}\n";
+    String cursor = "{\"cursor\":\"AQ\"}\n";
+    for (String format : List.of("ndjson", "csv", "tsv")) {
+      String export = "export --format=" + format;
+      ofStream(printed(first + cursor, export + " --limit=1")).refused("--limit");
+      String part = printed(first + second + cursor, export + " --limit=2");
+      ofStream(part).refused("--limit");
+      ofStream(part, "--incomplete").wrote(Map.of("a", "1", "b", "2"));
+      ofStream(printed(first, export + " --limit=1")).wrote(Map.of("a", "1"));
+    }
+  }
+
+  @Test
   void anEmptyInputIsRefused() throws IOException {
     for (String text : List.of("", "\n", "\ufeff \r\n")) {
       ofFile(folder, text).refused("input is empty");

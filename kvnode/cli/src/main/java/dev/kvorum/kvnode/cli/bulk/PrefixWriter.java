@@ -68,7 +68,9 @@ final class PrefixWriter implements LineListener {
                   ++sent,
                   new Content.Binary(row.key()),
                   new Content.Binary(row.value()),
-                  keyspace.isLeaderless() ? new Lifetime.Unstated() : new Lifetime.For(ttlMillis)));
+                  keyspace.isLeaderless()
+                      ? new Lifetime.KeyspaceDefault()
+                      : new Lifetime.For(ttlMillis)));
         } else {
           expired++;
         }

@@ -36,7 +36,7 @@ final class ReadParameters {
       names = "--quoting",
       negatable = true,
       description =
-          "Whether quotes enclose cells, or are text. Default: they enclose cells, unless that doesn't fit a file with tabs.")
+          "Whether quotes enclose cells, or are text. Else found from the content; a table that leaves a doubt is refused.")
   private Optional<Boolean> quoting = Optional.empty();
 
   @Option(

@@ -34,22 +34,24 @@ final class TtlRules {
   Optional<Row> apply(Row.Pair pair) {
     return switch (pair.lifetime()) {
       case Lifetime.Permanent _ -> checked(pair, choices.withoutExpiry().orElse(FOR_EVER));
-      case Lifetime.Unstated unstated -> {
+      case Lifetime.KeyspaceDefault byKeyspace -> {
         leftToKeyspace += choices.withoutExpiry().isEmpty() ? 1 : 0;
-        yield checked(pair, choices.withoutExpiry().orElse(unstated));
+        yield checked(pair, choices.withoutExpiry().orElse(byKeyspace));
       }
-      case Lifetime.Unrecorded _ ->
-          checked(pair, choices.withoutExpiry().orElseGet(() -> ofUnrecorded(pair)));
+      case Lifetime.UnknownOfCopy _ ->
+          checked(pair, choices.withoutExpiry().orElseGet(() -> ofUnknown(pair)));
       case Lifetime.Leased _ -> ofLeased(pair);
+      case Lifetime.PossiblyLeased _ -> ofPossiblyLeased(pair);
+      case Lifetime.Remaining remaining -> ofRemaining(pair, remaining);
       case Lifetime.For given -> checked(pair, given);
       case Lifetime.Until until ->
           choices.restartsTtls() ? restarted(pair, until) : until(pair, until);
     };
   }
 
-  private Lifetime ofUnrecorded(Row.Pair pair) {
+  private Lifetime ofUnknown(Row.Pair pair) {
     return switch (keyspace.defaultTtl()) {
-      case NONE -> new Lifetime.Unstated();
+      case NONE -> new Lifetime.KeyspaceDefault();
       case SET -> throw undecided(pair, "keyspace " + keyspace.name() + " has a default TTL");
       case UNKNOWN ->
           throw undecided(
@@ -79,13 +81,39 @@ final class TtlRules {
                     + " --leased skip, a TTL as in --leased 30s, or --leased permanent"));
   }
 
+  /** A choice to skip leased keys, or to give them a TTL, would hit all keys of such a dump. */
+  private Optional<Row> ofPossiblyLeased(Row.Pair pair) {
+    if (!choices.keepsPossiblyLeased()) {
+      throw CommandFailedException.usage(
+          Row.place(pair.line(), Optional.of(pair.key()))
+              + ": the file doesn't say whether a session held this key, because consul kv export"
+              + " leaves sessions out",
+          "A dump of Consul's /v1/kv/?recurse shows them. To import this file, choose: --leased"
+              + " permanent makes all its keys permanent, and --leased skip-known does the same but"
+              + " leaves out the locks that their flags show.");
+    }
+    return checked(pair, choices.withoutExpiry().orElse(FOR_EVER));
+  }
+
+  private Optional<Row> ofRemaining(Row.Pair pair, Lifetime.Remaining remaining) {
+    if (!choices.restartsTtls()) {
+      throw CommandFailedException.usage(
+          Row.place(pair.line(), Optional.of(pair.key()))
+              + ": the file has the time that this key had left, but not its expiry, so the key may"
+              + " have expired since",
+          "Export the keys again with this version of kv. Or add --restart-ttls, which counts such"
+              + " TTLs from now and brings expired keys back.");
+    }
+    return checked(pair, new Lifetime.For(remaining.millis()));
+  }
+
   private Optional<Row> restarted(Row.Pair pair, Lifetime.Until until) {
     return until.ttlMillis().isPresent()
         ? checked(pair, new Lifetime.For(until.ttlMillis().getAsLong()))
         : Optional.of(
             pair.refused(
-                "--restart-ttls needs its ttlMs; --ignore expiresAtMillis,expiresAt with --ttl gives"
-                    + " all keys one TTL"));
+                "it has an expiry but no ttlMs, so its TTL can't begin anew. To give all keys one TTL,"
+                    + " use --ignore expiresAtMillis,expiresAt --ttl 1h."));
   }
 
   private Optional<Row> until(Row.Pair pair, Lifetime.Until until) {

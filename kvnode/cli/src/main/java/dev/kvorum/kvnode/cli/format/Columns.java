@@ -33,6 +33,10 @@ record Columns(int width, Column key, Column value, Map<Integer, String> others)
       return text != NONE || base64 != NONE;
     }
 
+    boolean hasBothForms() {
+      return text != NONE && base64 != NONE;
+    }
+
     boolean has(int index) {
       return index == text || index == base64;
     }
@@ -51,6 +55,10 @@ record Columns(int width, Column key, Column value, Map<Integer, String> others)
           ? new Content.Text(row.cell(text))
           : Content.Binary.ofBase64(binary.startsWith("'") ? binary.substring(1) : binary);
     }
+  }
+
+  boolean hasContentIn(int index) {
+    return key.has(index) || value.has(index);
   }
 
   /** The same columns, with the names that this header gives to the others. */
@@ -82,9 +90,11 @@ record Columns(int width, Column key, Column value, Map<Integer, String> others)
   Row row(Cells cells, List<JsonMember> fields, OtherFields otherFields) {
     try {
       checkShape(cells);
-      // Only an export has a column for keys that aren't text.
+      // Only an export has two columns for the key and two for the value.
       Lifetime unsaid =
-          key.base64() == Column.NONE ? new Lifetime.Unstated() : new Lifetime.Unrecorded();
+          key.hasBothForms() && value.hasBothForms()
+              ? new Lifetime.UnknownOfCopy()
+              : new Lifetime.KeyspaceDefault();
       return Row.of(
           cells.line(), key.in(cells), value.in(cells), otherFields.lifetime(fields, unsaid));
     } catch (IllegalArgumentException wrong) {

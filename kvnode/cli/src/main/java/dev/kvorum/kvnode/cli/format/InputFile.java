@@ -41,7 +41,9 @@ public final class InputFile {
   public static InputFile of(InputStream stream, ReadOptions options) throws IOException {
     Sample sample = sample(stream, Optional.empty(), options);
     InputStream all = new SequenceInputStream(new ByteArrayInputStream(sample.bytes()), stream);
-    return new InputFile(() -> all, sample, options);
+    var input = new InputFile(() -> all, sample, options);
+    input.layout.checkBeginning(sample);
+    return input;
   }
 
   private static Sample sample(InputStream in, Optional<Opening> file, ReadOptions options)

@@ -10,6 +10,9 @@ sealed interface Layout {
 
   RowReader open(Reader text) throws IOException;
 
+  /** Refuses a stream whose beginning has a doubt that a reader reports only at the end. */
+  default void checkBeginning(Sample sample) throws IOException {}
+
   /** For people. */
   String description();
 
@@ -78,13 +81,22 @@ sealed interface Layout {
     }
 
     @Override
+    public void checkBeginning(Sample sample) throws IOException {
+      try {
+        table.checkBeginning(sample);
+      } catch (UnreadableFileException doubt) {
+        throw TableOrScanReader.withAdvice(doubt);
+      }
+    }
+
+    @Override
     public String description() {
       return table.description() + "; no TTLs";
     }
   }
 
   /**
-   * @param isQuotingGuessed whether the user is warned if the quotes may be text
+   * @param isQuotingGuessed whether the table is refused if the quotes may be text
    * @param header what is known about it, for people
    * @param names the cells of the header
    * @param dataFrom the first line with data
@@ -104,6 +116,13 @@ sealed interface Layout {
     @Override
     public RowReader open(Reader text) throws IOException {
       return new TableRowReader(text, this);
+    }
+
+    @Override
+    public void checkBeginning(Sample sample) throws IOException {
+      if (isQuotingGuessed) {
+        QuoteDetector.refuseDoubtfulBeginning(sample, this);
+      }
     }
 
     @Override

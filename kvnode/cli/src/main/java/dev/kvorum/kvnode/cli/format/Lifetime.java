@@ -19,17 +19,29 @@ public sealed interface Lifetime {
   /** The member of a key that its store would have deleted with a lease or a session. */
   String LEASE = "lease";
 
-  /** Nothing, as in a list that somebody has typed. The key lives as after a plain put. */
-  record Unstated() implements Lifetime {}
+  /** The member with the session that held a key. */
+  String SESSION = "session";
 
-  /** Nothing, although the row is a copy of a stored key, which may have been permanent. */
-  record Unrecorded() implements Lifetime {}
+  /** The session of a key whose dump doesn't show sessions. */
+  String UNKNOWN_SESSION = "unknown";
+
+  /** The row says nothing, as in a list that somebody has typed. The key lives as after a put. */
+  record KeyspaceDefault() implements Lifetime {}
+
+  /** The row says nothing, although it is a copy of a stored key, which may have been permanent. */
+  record UnknownOfCopy() implements Lifetime {}
 
   /** The key that was copied had no expiry. */
   record Permanent() implements Lifetime {}
 
   /** The key that was copied belonged to a lease or a session, or was a lock. */
   record Leased() implements Lifetime {}
+
+  /** The key was copied from a dump that doesn't show whether a session held it. */
+  record PossiblyLeased() implements Lifetime {}
+
+  /** The TTL that a key had left when it was copied. The row doesn't say when that was. */
+  record Remaining(long millis) implements Lifetime {}
 
   /**
    * A TTL that counts from the write.
@@ -48,9 +60,11 @@ public sealed interface Lifetime {
   /** Writes the members from which an import reads this lifetime, into the open JSON object. */
   default void write(JsonGenerator json) throws IOException {
     switch (this) {
-      case Unstated _, Unrecorded _ -> {}
+      case KeyspaceDefault _, UnknownOfCopy _ -> {}
       case Permanent _ -> json.writeBooleanField(PERMANENT, true);
       case Leased _ -> json.writeBooleanField(LEASE, true);
+      case PossiblyLeased _ -> json.writeStringField(SESSION, UNKNOWN_SESSION);
+      case Remaining(long millis) -> json.writeNumberField(TTL_MS, millis);
       case For(long millis) when millis == 0 -> json.writeStringField("ttl", "none");
       case For(long millis) -> json.writeNumberField(TTL_MS, millis);
       case Until(long epochMillis, OptionalLong ttlMillis) -> {

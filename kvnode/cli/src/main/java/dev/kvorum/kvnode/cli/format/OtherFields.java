@@ -32,7 +32,9 @@ final class OtherFields {
   private static final String ETAG = "etag";
 
   private static final String TTL = "ttl";
-  private static final String SESSION = "session";
+
+  private static final Set<String> EXPIRIES =
+      Set.of(Lifetime.TTL_MS, TTL, Lifetime.EXPIRES_AT_MILLIS, EXPIRES_AT);
 
   static final List<String> KNOWN =
       List.of(
@@ -42,7 +44,7 @@ final class OtherFields {
           Lifetime.LEASE,
           EXPIRES_AT,
           TTL,
-          SESSION,
+          Lifetime.SESSION,
           ETAG,
           ExportMark.FIELD);
 
@@ -81,7 +83,7 @@ final class OtherFields {
   private final Set<String> ignored;
 
   /** All rows have much the same names, and the patterns are slow. */
-  private final Map<String, Optional<String>> subjectsByName = new HashMap<>();
+  private final Map<String, Optional<String>> objectionsByName = new HashMap<>();
 
   /**
    * @param ignored the names that the user has declared harmless, in any case
@@ -103,16 +105,17 @@ final class OtherFields {
    * @throws IllegalArgumentException for a field that can't be honoured
    */
   Lifetime lifetime(List<JsonMember> fields, Lifetime unsaid) {
-    Lifetime weaker = unsaid;
+    Lifetime withoutExpiry = unsaid;
+    Optional<JsonMember> permanent = Optional.empty();
     OptionalLong ttl = OptionalLong.empty();
     OptionalLong end = OptionalLong.empty();
-    boolean isLeased = false;
+    boolean isFromNode = false;
     for (JsonMember field : fields) {
       if (field.isNull() || field.text().isEmpty() || isIgnored(field.name())) {
         continue;
       }
       if (saysPermanent(field)) {
-        weaker = new Lifetime.Permanent();
+        permanent = Optional.of(field);
         continue;
       }
       switch (field.name()) {
@@ -121,24 +124,62 @@ final class OtherFields {
         case Lifetime.EXPIRES_AT_MILLIS ->
             end = field.isSet() ? once(end, field, millis(field, "time in ms since 1970")) : end;
         case EXPIRES_AT -> end = once(end, field, instant(field));
-        case Lifetime.LEASE, SESSION -> isLeased |= saysSomething(field);
-        case ETAG ->
-            weaker = weaker instanceof Lifetime.Unstated ? new Lifetime.Unrecorded() : weaker;
+        case Lifetime.PERMANENT -> refuseUnlessFalse(field);
+        case Lifetime.LEASE, Lifetime.SESSION -> withoutExpiry = leased(field, withoutExpiry);
+        case ETAG -> isFromNode = true;
         default -> refuseIfItMatters(field);
       }
+    }
+    boolean hasTtl = ttl.orElse(0) > 0;
+    if (ttl.isPresent() && !hasTtl) {
+      permanent = Optional.of(JsonMember.string(TTL, "none"));
+    }
+    if (permanent.isPresent() && (hasTtl || end.isPresent())) {
+      throw unusable(
+          permanent.get(),
+          "says that the key is permanent, but the row also has a TTL or an expiry; remove it");
     }
     if (end.isPresent()) {
       return new Lifetime.Until(end.getAsLong(), ttl);
     }
     if (ttl.isPresent()) {
-      return new Lifetime.For(ttl.getAsLong());
+      return isFromNode && hasTtl
+          ? new Lifetime.Remaining(ttl.getAsLong())
+          : new Lifetime.For(ttl.getAsLong());
     }
-    return isLeased ? new Lifetime.Leased() : weaker;
+    if (withoutExpiry instanceof Lifetime.Leased
+        || withoutExpiry instanceof Lifetime.PossiblyLeased) {
+      return withoutExpiry;
+    }
+    if (permanent.isPresent()) {
+      return new Lifetime.Permanent();
+    }
+    return isFromNode ? new Lifetime.UnknownOfCopy() : withoutExpiry;
+  }
+
+  /** Whether the field gives the key a TTL or an expiry, or says that it has none. */
+  boolean statesExpiry(JsonMember field) {
+    return EXPIRIES.contains(field.name()) && field.isSet() && !isIgnored(field.name());
+  }
+
+  private static Lifetime leased(JsonMember field, Lifetime earlier) {
+    if (!saysSomething(field) || earlier instanceof Lifetime.Leased) {
+      return earlier;
+    }
+    return field.equals(JsonMember.string(Lifetime.SESSION, Lifetime.UNKNOWN_SESSION))
+        ? new Lifetime.PossiblyLeased()
+        : new Lifetime.Leased();
+  }
+
+  private static void refuseUnlessFalse(JsonMember field) {
+    if (!field.text().strip().equalsIgnoreCase("false")) {
+      throw unusable(field, "takes true or false; correct it");
+    }
   }
 
   private static boolean saysPermanent(JsonMember field) {
     return switch (field.name()) {
-      case Lifetime.PERMANENT -> field.text().equalsIgnoreCase("true");
+      case Lifetime.PERMANENT -> field.text().strip().equalsIgnoreCase("true");
       case EXPIRES_AT -> field.text().strip().equalsIgnoreCase(NEVER);
       case Lifetime.EXPIRES_AT_MILLIS, Lifetime.TTL_MS, TTL -> field.digits().equals("-1"); // Redis
       default -> false;
@@ -182,29 +223,29 @@ final class OtherFields {
   }
 
   private void refuseIfItMatters(JsonMember field) {
-    Optional<String> subject = subject(field);
-    if (subject.isPresent()) {
-      throw unusable(field, subject.get());
+    Optional<String> objection = objection(field);
+    if (objection.isPresent()) {
+      throw unusable(field, objection.get());
     }
   }
 
   /** Whether an import honours or refuses the field. */
   boolean matters(JsonMember field) {
-    return KNOWN.contains(field.name()) || subject(field).isPresent();
+    return KNOWN.contains(field.name()) || objection(field).isPresent();
   }
 
-  private Optional<String> subject(JsonMember field) {
-    Optional<String> subject =
-        subjectsByName.size() < NAMES_MAX
-            ? subjectsByName.computeIfAbsent(field.name(), OtherFields::subjectOfName)
-            : subjectOfName(field.name());
-    if (subject.isEmpty() && ENCODINGS.contains(word(field))) {
-      return subjectOfName("encoding");
+  private Optional<String> objection(JsonMember field) {
+    Optional<String> objection =
+        objectionsByName.size() < NAMES_MAX
+            ? objectionsByName.computeIfAbsent(field.name(), OtherFields::objectionOfName)
+            : objectionOfName(field.name());
+    if (objection.isEmpty() && ENCODINGS.contains(word(field))) {
+      return objectionOfName("encoding");
     }
-    return subject.filter(_ -> saysSomething(field));
+    return objection.filter(_ -> saysSomething(field));
   }
 
-  private static Optional<String> subjectOfName(String name) {
+  private static Optional<String> objectionOfName(String name) {
     String words = lower(WORD_BREAK.matcher(name).replaceAll(" "));
     if (WORDS_OF_LIFE.matcher(words).find()) {
       return Optional.of(

@@ -40,6 +40,10 @@ final class RowDecoder {
     return row.members().stream().anyMatch(member -> contentNames.contains(member.name()));
   }
 
+  boolean statesExpiry(JsonRow row) {
+    return row.members().stream().anyMatch(otherFields::statesExpiry);
+  }
+
   Row decode(JsonRow row) {
     try {
       Map<String, JsonMember> members = new HashMap<>();
@@ -58,13 +62,13 @@ final class RowDecoder {
         }
       }
       Content keyContent = content(members, key);
-      // People type keys as text. Base64 comes from a program that has copied them.
+      Content valueContent = content(members, value);
+      // The script for Redis in the manual of 0.7.0 wrote its permanent keys in this form.
       Lifetime unsaid =
-          keyContent instanceof Content.Binary
-              ? new Lifetime.Unrecorded()
-              : new Lifetime.Unstated();
-      return Row.of(
-          row.line(), keyContent, content(members, value), otherFields.lifetime(others, unsaid));
+          keyContent instanceof Content.Binary && valueContent instanceof Content.Binary
+              ? new Lifetime.UnknownOfCopy()
+              : new Lifetime.KeyspaceDefault();
+      return Row.of(row.line(), keyContent, valueContent, otherFields.lifetime(others, unsaid));
     } catch (IllegalArgumentException wrong) {
       return row.malformed(row.key(key), String.valueOf(wrong.getMessage()));
     }

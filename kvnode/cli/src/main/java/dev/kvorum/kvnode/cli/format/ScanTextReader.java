@@ -59,7 +59,7 @@ final class ScanTextReader implements RowReader {
                   () ->
                       new IllegalArgumentException(
                           "it isn't key, tab and value with the escapes \\\\ \\n \\r \\t \\xNN"));
-      return Row.of(linesRead, pair.key(), pair.value(), new Lifetime.Unrecorded());
+      return Row.of(linesRead, pair.key(), pair.value(), new Lifetime.UnknownOfCopy());
     } catch (IllegalArgumentException wrong) {
       var cells = new Cells(linesRead, List.of(line.split("\t", 2)));
       return cells.malformed(

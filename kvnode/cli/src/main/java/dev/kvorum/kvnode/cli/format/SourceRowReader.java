@@ -136,7 +136,7 @@ final class SourceRowReader implements RowReader {
     rows++;
     hasValues |= object.has("value") || object.has("Value");
     ignored.add(object, READ_MEMBERS);
-    JsonRow row = isUnexpected(object) ? object : store.translate(object);
+    JsonRow row = isUnexpected(object) ? object : store.translate(object, decoder);
     return mistake(object)
         .<Row>map(reason -> row.malformed(row.key("key"), reason))
         .orElseGet(() -> decoder.decode(row));

@@ -101,7 +101,7 @@ enum SourceStore {
    * The row under Kvorum's names, which a file of rejects needs, too. Members that the store
    * doesn't write stay, as somebody may have added a TTL.
    */
-  JsonRow translate(JsonRow row) {
+  JsonRow translate(JsonRow row, RowDecoder decoder) {
     List<JsonMember> members = new ArrayList<>();
     for (JsonMember member : row.members()) {
       if (CONTENT.contains(member.name())) {
@@ -118,11 +118,13 @@ enum SourceStore {
     if (this == ETCD && row.members().stream().noneMatch(SourceStore::isValue)) {
       members.add(JsonMember.string("value", ""));
     }
-    String lifetime =
-        row.members().stream().anyMatch(SourceStore::showsLease)
-            ? Lifetime.LEASE
-            : Lifetime.PERMANENT;
-    members.add(new JsonMember(lifetime, JsonToken.VALUE_TRUE, "true"));
+    if (row.members().stream().anyMatch(SourceStore::showsLease)) {
+      members.add(new JsonMember(Lifetime.LEASE, JsonToken.VALUE_TRUE, "true"));
+    } else if (this == CONSUL && !row.has("LockIndex") && !row.has("Session")) {
+      members.add(JsonMember.string(Lifetime.SESSION, Lifetime.UNKNOWN_SESSION));
+    } else if (!decoder.statesExpiry(row)) {
+      members.add(new JsonMember(Lifetime.PERMANENT, JsonToken.VALUE_TRUE, "true"));
+    }
     return new JsonRow(row.line(), members);
   }
 

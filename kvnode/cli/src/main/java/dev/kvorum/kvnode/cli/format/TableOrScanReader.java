@@ -35,8 +35,7 @@ final class TableOrScanReader implements RowReader {
     if (row.isEmpty() && detector.mayBeScan()) {
       refuseIfAmbiguous();
     }
-    return row.map(
-        read -> read instanceof Row.Pair pair ? pair.with(new Lifetime.Unrecorded()) : read);
+    return row;
   }
 
   private void refuseIfAmbiguous() throws UnreadableFileException {

@@ -9,9 +9,6 @@ import java.util.Optional;
 /** Reads keys and values from the rows of a table. */
 final class TableRowReader implements RowReader {
 
-  private static final String QUOTING_ADVICE =
-      "If the quotes are text, import it with --no-quoting.";
-
   private final QuoteDetector quotes;
   private final CellReader cells;
   private final Layout.Table table;
@@ -23,7 +20,7 @@ final class TableRowReader implements RowReader {
   private long firstRepeatedLine;
 
   TableRowReader(Reader text, Layout.Table table) throws IOException {
-    quotes = new QuoteDetector(text, table.separator());
+    quotes = new QuoteDetector(text, table);
     cells = new CellReader(quotes, table.separator(), table.blanks(), table.quoting());
     this.table = table;
     otherFields = new OtherFields(table.ignoredFields());
@@ -51,6 +48,10 @@ final class TableRowReader implements RowReader {
         firstRepeatedLine = row.line();
       }
     }
+    if (table.isQuotingGuessed()) {
+      quotes.endText();
+      quotes.refuseIfDoubtful();
+    }
     return Optional.empty();
   }
 
@@ -73,14 +74,11 @@ final class TableRowReader implements RowReader {
       String others = repeatedHeaders > 1 ? ", like " + (repeatedHeaders - 1) + " more" : "";
       warnings.add("line " + firstRepeatedLine + " repeats the header and is left out" + others);
     }
-    if (table.isQuotingGuessed() && quotes.joinedLine() > 0) {
+    // Other cells have shown that this file needs quoting, or it would have been refused.
+    if (table.isQuotingGuessed() && quotes.joinedLine().isPresent()) {
       warnings.add(
-          "quotes join line %s and the following ones into one value, although they look like rows. %s"
-              .formatted(quotes.joinedLine(), QUOTING_ADVICE));
-    } else if (table.isQuotingGuessed() && quotes.ambiguousLine() > 0) {
-      warnings.add(
-          "quotes around cells are removed, first in line %s. %s"
-              .formatted(quotes.ambiguousLine(), QUOTING_ADVICE));
+          "quotes join line %s and the following ones into one value, although they look like rows"
+              .formatted(quotes.joinedLine().get()));
     }
     return warnings;
   }

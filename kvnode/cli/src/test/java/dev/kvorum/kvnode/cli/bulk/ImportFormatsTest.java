@@ -46,8 +46,10 @@ class ImportFormatsTest {
       keys.put("app/empty", "");
     }
     String format = name.startsWith("etcd") ? "JSON of etcd" : "JSON of Consul";
-    ofFile(folder, resource(name)).wrote(keys).saidOnce(format);
-    ofStream(resource(name)).wrote(keys).saidOnce(format);
+    String[] options =
+        name.equals("consul-export.json") ? new String[] {"--leased=permanent"} : new String[0];
+    ofFile(folder, resource(name), options).wrote(keys).saidOnce(format);
+    ofStream(resource(name), options).wrote(keys).saidOnce(format);
   }
 
   @Test
@@ -66,7 +68,8 @@ class ImportFormatsTest {
     assertFalse(
         ofStream(row, "--format=ndjson").wrote(Map.of("YQ==", "NQ==")).err().contains("--format"));
     ofStream(row, "--format=etcd").wrote(Map.of("a", "5"));
-    ofStream("{\"key\":\"a\",\"value\":\"NQ==\"}", "--format=consul").wrote(Map.of("a", "5"));
+    ofStream("{\"key\":\"a\",\"value\":\"NQ==\"}", "--format=consul", "--leased=permanent")
+        .wrote(Map.of("a", "5"));
     ofFile(folder, "{\"key\":\"a\",\"value\":\"yes\"}", "--format=consul").refused("isn't base64");
     ofStream(row, "--format=etcd", "--key-column=a").refused("takes neither");
   }
@@ -77,8 +80,8 @@ class ImportFormatsTest {
         "{\"key\":\"a\",\"flags\":0,\"value\":\"NQ==\"}"
             + " ".repeat(4 << 20)
             + "\n{\"key\":\"b\",\"value\":\"test\"}";
-    ofStream(text).refused("--format consul");
-    ofStream(text, "--stream")
+    ofStream(text, "--leased=permanent").refused("--format consul");
+    ofStream(text, "--stream", "--leased=permanent")
         .exited(3)
         .saidOnce("line 2, key 'b' was refused: it has other members than Consul");
   }

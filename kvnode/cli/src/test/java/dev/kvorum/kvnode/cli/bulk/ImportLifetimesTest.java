@@ -58,8 +58,7 @@ class ImportLifetimesTest {
       strings = {
         "{\"key\":\"a\",\"value\":\"x\",\"etag\":\"7\"}",
         "{\"key64\":\"YQ==\",\"value64\":\"eA==\"}",
-        "key,value,key64,value64\na,x,,\n",
-        "a\t1\nb\t2\nc/\t3\n"
+        "key,value,key64,value64\na,x,,\n"
       })
   void anOldExportNeedsADecisionWhereItsKeysMightExpire(String text) throws IOException {
     ofStream(text, SESSIONS).refused("key 'a': the file doesn't say").saidOnce("--ttl none");
@@ -68,6 +67,73 @@ class ImportLifetimesTest {
     assertEquals("", ofStream(text).ttlOf("a"));
     assertEquals("none", ofStream(text, SESSIONS, "--ttl=none").ttlOf("a"));
     assertEquals("", ofStream(text, SESSIONS, "--ttl=default").ttlOf("a"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{\"key64\":\"YQ==\",\"value\":\"x\"}",
+        "key64,value\nYQ==,x\n",
+        "a\t1\nb\t2\nc/\t3\n"
+      })
+  void aListThatDoesNotShowThatItIsACopyNeedsNoDecision(String text) throws IOException {
+    assertEquals("", ofStream(text, SESSIONS).saidOnce("default TTL").ttlOf("a"));
+  }
+
+  @Test
+  void theTextOfAScanNeedsADecision() throws IOException {
+    ofStream("a\t1\n", SESSIONS, "--format=scan").refused("the file doesn't say");
+  }
+
+  @Test
+  void aRowThatIsPermanentAndExpiresIsRefused() throws IOException {
+    for (String text :
+        List.of(
+            row("\"permanent\":true,\"ttlMs\":5000"),
+            row("\"expiresAtMillis\":1700000000000,\"permanent\":true"),
+            row("\"ttlMs\":-1,\"expiresAt\":\"2023-11-14T22:13:20Z\""),
+            row("\"ttl\":\"none\",\"expiresAtMillis\":1700000000000"),
+            "key,value,expiresAt,ttlMs\na,x,never,5000\n")) {
+      ofStream(text).refused("says that the key is permanent, but the row also has");
+    }
+    assertEquals("none", ofStream(row("\"permanent\":true,\"ttl\":\"none\"")).ttlOf("a"));
+    assertEquals("5000", ofStream(row("\"permanent\":false,\"ttlMs\":5000")).ttlOf("a"));
+  }
+
+  @Test
+  void aTtlThatWasAddedToADumpContradictsNothing() throws IOException {
+    String text = ETCD_ROW + ",\"ttlMs\":5000}";
+    assertEquals("5000", ofStream(text, "--format=etcd").ttlOf("a"));
+    assertEquals("none", ofStream(text, "--format=etcd", "--ignore=ttlMs").ttlOf("a"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "0", "\"yes\""})
+  void permanentIsTrueOrFalse(String value) throws IOException {
+    ofStream(row("\"permanent\":" + value)).refused("'permanent' takes true or false");
+  }
+
+  @Test
+  void theTtlsOfAnOldExportRestartOnlyOnRequest() throws IOException {
+    String text = row("\"etag\":\"7\",\"ttlMs\":5000");
+    ofStream(text).refused("key 'a': the file has the time").saidOnce("--restart-ttls");
+    ofStream(text, "--ttl=none").refused("--restart-ttls");
+    assertEquals("5000", ofStream(text, "--restart-ttls").ttlOf("a"));
+  }
+
+  @Test
+  void anExportOfConsulNeedsADecisionBecauseItHidesSessions() throws IOException {
+    String plain = "{\"key\":\"a\",\"flags\":0,\"value\":\"eA==\"}";
+    String text = plain + "{\"key\":\"lock\",\"flags\":3304740253564472344,\"value\":\"eA==\"}";
+    ofStream(text).refused("whether a session held").saidOnce("--leased permanent");
+    ofStream(text, "--leased=skip").refused("whether a session held");
+    ofStream(text, "--leased=30s").refused("whether a session held");
+    ofStream(text, "--leased=permanent").wrote(Map.of("a", "x", "lock", "x"));
+    assertEquals(
+        "none", ofStream(text, SESSIONS, "--leased=skip-known").wrote(Map.of("a", "x")).ttlOf("a"));
+    Path rejects = folder.resolve("left");
+    ofStream(plain.replace("\"a\"", "\"\""), "--rejects=" + rejects).exited(3);
+    ofStream(Files.readString(rejects).replace("\"\"", "\"a\"")).refused("whether a session held");
   }
 
   @Test
@@ -88,7 +154,8 @@ class ImportLifetimesTest {
       ofStream(text).wrote(Map.of()).saidOnce("1 key is left out");
       assertEquals("5000", ofStream(text, "--restart-ttls").ttlOf("a"));
     }
-    ofStream(row("\"expiresAtMillis\":17"), "--restart-ttls").refused("needs its ttlMs");
+    ofStream(row("\"expiresAtMillis\":17"), "--restart-ttls")
+        .refused("it has an expiry but no ttlMs, so its TTL can't begin anew.");
   }
 
   @Test

@@ -40,14 +40,11 @@ class ImportQuotesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"\t", ",", "|"})
-  void rowsThatQuotesJoinGetAWarningWithTheOption(String separator) throws IOException {
+  void rowsThatQuotesJoinAreRefusedWithTheOptions(String separator) throws IOException {
     String text = (HEADER + JOINED).replace("\t", separator);
 
-    Typed guessed = dryRun(text);
-    assertTrue(
-        guessed.out().startsWith("2 lines")
-            && guessed.err().matches("(?s).*line 2.*--no-quoting.*"),
-        guessed.err());
+    RecordedImport.ofStream(text).refused("line 2: quotes join").saidOnce("--no-quoting");
+    RecordedImport.ofStream(text, "--stream").refused("--quoting");
     assertTrue(
         dryRun(text, "--no-quoting")
             .out()
@@ -71,6 +68,11 @@ class ImportQuotesTest {
   }
 
   @Test
+  void joinedRowsOfATsvMayHaveDifferentLengths() throws IOException {
+    RecordedImport.ofStream("key\tvalue\tnote\n" + JOINED).refused("line 2: quotes join");
+  }
+
+  @Test
   void aQuotedCommaElsewhereHidesNoJoinedRows() throws IOException {
     assertTrue(
         dryRun("key,value\n0,\"a, b\"\n1,\"Open\n2,27\"").err().contains("quotes join line 3 "));
@@ -87,22 +89,35 @@ class ImportQuotesTest {
     assertTrue(dryRun(2, text).err().contains("With --no-quoting quotes are text."));
   }
 
-  @Test
-  void aSpreadsheetKeepsItsQuotingAndIsWarnedOnlyIfTheOtherReadingFits() throws IOException {
-    String pipe = HEADER + "1\t\"5\"\" pipe\"\r\n";
+  @ParameterizedTest
+  @ValueSource(strings = {"\"5 pipe\"", "\"a, b\"", "\"\""})
+  void quotesThatMayBelongToAValueOfATsvAreRefused(String value) throws IOException {
+    String text = HEADER + "0\tx\n1\t" + value + "\n";
 
-    Typed fitting = dryRun(pipe);
-    assertTrue(
-        fitting.out().contains("1 = 5\" pipe\n") && fitting.err().contains("--no-quoting"),
-        fitting.err());
-    for (String text :
-        List.of(
-            pipe + "2\t\"two\nlines\"\r\n",
-            pipe.replace('\t', ','),
-            "key\tvalue\tkey64\tvalue64\texpiresAt\n1\t\"5\"\" pipe\"\t\t\tnever\n")) {
-      Typed plain = dryRun(text);
-      assertTrue(
-          plain.out().contains("1 = 5\" pipe\n") && !plain.err().contains("quot"), plain.err());
-    }
+    RecordedImport.ofStream(text).refused("line 3: its quotes").saidOnce("--no-quoting");
+    RecordedImport.ofStream(text, "--stream").refused("--quoting");
+    assertTrue(dryRun(text, "--no-quoting").out().contains("1 = " + value + "\n"));
+    assertFalse(dryRun(text, "--quoting").out().contains("\""));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        HEADER + "1\t\"5\"\" pipe\"\r\n",
+        HEADER + "1\t\"two\nlines\"\n",
+        HEADER + "1\t\"a\tb\"\n",
+        "key\tvalue\r\n1\t\"Herbert, Frank\"\r\n",
+        "\"key\"\t\"value\"\n1\t\"lamp\"\n",
+        "key\tvalue\tnote\n1\tlamp\t\"new\"\n",
+        "key\tvalue\tnote\n1\t\"two\nlines\"\tnew\n",
+        "key,value\n1,\"lamp\"\n",
+        "key,value\r\n1,\"Main Street 1\nParis, France\"\r\n",
+        "key\tvalue\tkey64\tvalue64\texpiresAt\n1\t\"lamp\"\t\t\tnever\n"
+      })
+  void theFilesOfSpreadsheetsAndOfKvNeedNoOption(String text) throws IOException {
+    Typed guessed = dryRun(text);
+
+    assertEquals(dryRun(text, "--quoting").out(), guessed.out());
+    assertFalse(guessed.err().contains("quot"), guessed.err());
   }
 }

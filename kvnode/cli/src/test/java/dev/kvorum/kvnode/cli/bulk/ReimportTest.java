@@ -80,8 +80,10 @@ class ReimportTest {
   void aTableThatMayBeAScanWithAnotherMeaningIsRefused() throws IOException {
     for (String value : List.of("x\\ny", "\"x\"", "\\xff")) {
       String text = "a/1\t1\na/2\t" + value + "\n";
-      ofStream(text).refused("--format scan").saidOnce("line 2: a table and the text of kv scan");
-      ofStream(text, "--format=tsv").wrote(Map.of("a/1", "1", "a/2", value.replace("\"", "")));
+      ofStream(text).refused("--format scan").saidOnce("line 2: ");
+      ofStream(text, "--quoting").refused("line 2: a table and the text of kv scan");
+      ofStream(text, "--format=tsv", "--quoting")
+          .wrote(Map.of("a/1", "1", "a/2", value.replace("\"", "")));
     }
   }
 
@@ -181,9 +183,9 @@ class ReimportTest {
             ofStream("a/2\tC:\\new\na/1\t1\na/3\t3\n")
                 .wrote(Map.of("a/2", "C:\\new", "a/1", "1", "a/3", "3")),
             ofStream("a/1\tC:\\dir\n").wrote(Map.of("a/1", "C:\\dir")),
-            ofStream("key\tvalue\nz\t\"x\"\n").wrote(Map.of("z", "x")),
-            ofStream("a/1\t\"x\"\r\n").wrote(Map.of("a/1", "x")),
-            ofStream("a/1\t\"x\"\n", "--format=tsv").wrote(Map.of("a/1", "x")))) {
+            ofStream("key\tvalue\nz\t\"x\"\n", "--quoting").wrote(Map.of("z", "x")),
+            ofStream("a/1\t\"x\"\r\n", "--quoting").wrote(Map.of("a/1", "x")),
+            ofStream("a/1\t\"x\"\n", "--format=tsv", "--quoting").wrote(Map.of("a/1", "x")))) {
       assertFalse(run.err().contains("--format"), run.err());
     }
   }
@@ -245,7 +247,7 @@ class ReimportTest {
   @Test
   void rejectsOfConsulAreDecodedWhenTheyAreImported() throws IOException {
     String reject = rejectsOf("[{\"key\":\"\",\"flags\":0,\"value\":\"NQ==\"}]");
-    ofStream(reject.replace("\"\"", "\"a\"")).wrote(Map.of("a", "5"));
+    ofStream(reject.replace("\"\"", "\"a\""), "--leased=permanent").wrote(Map.of("a", "5"));
   }
 
   @Test

@@ -35,7 +35,9 @@ final class TableOrScanReader implements RowReader {
     if (row.isEmpty() && detector.mayBeScan()) {
       refuseIfAmbiguous();
     }
-    return row;
+    // If kv scan has printed the text, its permanent keys must not get a default TTL unasked.
+    return row.map(
+        read -> read instanceof Row.Pair pair ? pair.with(new Lifetime.UnknownOfCopy()) : read);
   }
 
   private void refuseIfAmbiguous() throws UnreadableFileException {

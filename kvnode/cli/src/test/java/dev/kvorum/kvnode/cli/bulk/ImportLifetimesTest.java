@@ -58,7 +58,8 @@ class ImportLifetimesTest {
       strings = {
         "{\"key\":\"a\",\"value\":\"x\",\"etag\":\"7\"}",
         "{\"key64\":\"YQ==\",\"value64\":\"eA==\"}",
-        "key,value,key64,value64\na,x,,\n"
+        "key,value,key64,value64\na,x,,\n",
+        "a\t1\nb\t2\nc/\t3\n"
       })
   void anOldExportNeedsADecisionWhereItsKeysMightExpire(String text) throws IOException {
     ofStream(text, SESSIONS).refused("key 'a': the file doesn't say").saidOnce("--ttl none");
@@ -70,12 +71,7 @@ class ImportLifetimesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "{\"key64\":\"YQ==\",\"value\":\"x\"}",
-        "key64,value\nYQ==,x\n",
-        "a\t1\nb\t2\nc/\t3\n"
-      })
+  @ValueSource(strings = {"{\"key64\":\"YQ==\",\"value\":\"x\"}", "key64,value\nYQ==,x\n"})
   void aListThatDoesNotShowThatItIsACopyNeedsNoDecision(String text) throws IOException {
     assertEquals("", ofStream(text, SESSIONS).saidOnce("default TTL").ttlOf("a"));
   }

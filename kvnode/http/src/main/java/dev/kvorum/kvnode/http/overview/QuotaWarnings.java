@@ -55,8 +55,8 @@ record QuotaWarnings(Overview overview, Runbook runbook) {
     long proposed = Long.highestOneBit(3 * mebibytes);
     String quota = proposed < 1024 ? proposed + "Mi" : proposed / 1024 + "Gi";
     return Step.of(
-        "Delete keys%s, or raise the quota. If a KVKeyspace sets the quota, raise it there."
-            .formatted(keyspace.settings().historyMillis() > 0 ? ", shorten the history" : ""),
+        "Raise the quota to keep all keys, in the KVKeyspace if that sets it. Otherwise delete keys%s."
+            .formatted(keyspace.settings().historyMillis() > 0 ? ", or shorten the history" : ""),
         runbook.kv("keyspaces set %s --quota %s".formatted(keyspace.name(), quota)));
   }
 }

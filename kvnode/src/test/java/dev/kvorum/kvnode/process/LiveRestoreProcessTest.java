@@ -99,7 +99,7 @@ class LiveRestoreProcessTest {
             .lines()
             .filter(line -> line.contains("ttlMs"))
             .collect(Collectors.joining("\n"));
-    assertTrue(expiring.matches(".*open/lease.*:17\\d{7}}"), expiring);
+    assertTrue(expiring.matches(".*open/lease.*ttlMs\":17\\d{7},.*"), expiring);
     assertHas("no key had this prefix", restore(0, "--prefix opne/").err());
   }
 

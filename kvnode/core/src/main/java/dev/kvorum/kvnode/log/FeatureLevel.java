@@ -10,6 +10,9 @@ public final class FeatureLevel {
   /** That of 0.1.0. */
   public static final int FIRST = 1;
 
+  /** The floor: the lowest level at which a cluster serves, and the level of a new cluster. */
+  public static final int OLDEST = 7;
+
   /** Keys with a TTL. */
   public static final int TTL = 2;
 

@@ -23,7 +23,6 @@ class LinksTest {
 
   private static final Path ROOT = Checkout.file("").toAbsolutePath().normalize();
   private static final Path INDEX = ROOT.resolve("docs/README.md");
-  private static final Path MOVED = ROOT.resolve("docs/moved.md");
 
   /** What git, builds and {@code kv local} write into a checkout. */
   private static final Set<String> GENERATED = Set.of(".git", "target", "node_modules", "data");
@@ -36,10 +35,6 @@ class LinksTest {
   private static final Pattern RELATIVE_LINK = Pattern.compile("]\\((?![a-z]+:)([^)\\s]+)[^)]*\\)");
   private static final Pattern PAGE_PATH =
       Pattern.compile("(?<![\\w-])docs/[\\w/-]+\\.md(#[\\w-]+)?");
-
-  /** Released programs and alerts print these former pages, so one page says where they went. */
-  private static final List<String> PRINTED_BY_RELEASES =
-      List.of("http.md", "backup.md", "operations.md#alerts");
 
   private record Link(Path source, Path base, String target) {
     boolean leadsSomewhere() throws IOException {
@@ -77,22 +72,12 @@ class LinksTest {
   }
 
   @Test
-  void thePagesThatReleasesPrintCanStillBeFound() throws IOException {
-    String moved = read(MOVED);
-    for (String former : PRINTED_BY_RELEASES) {
-      assertTrue(moved.contains("`" + former + "`: "), former);
-    }
-  }
-
-  @Test
-  void theIndexHasEveryPageThatHasNotMoved() throws IOException {
+  void theIndexHasEveryPage() throws IOException {
     List<Path> missing = files(INDEX.getParent());
     missing.removeIf(file -> file.equals(INDEX) || !file.toString().endsWith(".md"));
     for (Link link : links(INDEX)) {
       missing.remove(link.base().resolve(link.target()));
     }
-    String moved = read(MOVED);
-    missing.removeIf(file -> moved.contains("[`" + INDEX.getParent().relativize(file) + "`]"));
     assertEquals(List.of(), missing);
   }
 

@@ -1,8 +1,8 @@
 /**
  * A node of the cluster, and {@code kv}, the command line.
  *
- * <p>{@code docs/internals/architecture.md} follows a PUT, a GET, a crash and a moving replica
- * through the packages, and lists the threads. Each package describes its own contract.
+ * <p>{@code docs/internals/architecture.md} explains the node, and follows a PUT through the
+ * packages. Each package describes its own contract.
  *
  * <ul>
  *   <li>{@code http} turns requests into calls of {@link

@@ -14,10 +14,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The classes and threads in docs/internals/architecture.md agree with the code. */
+/** The classes and threads that the manual names agree with the code. */
 class ArchitecturePageTest {
 
   private static final Path PAGE = Checkout.file("docs/internals/architecture.md");
+  private static final Path THREADS_PAGE = Checkout.file("docs/internals/threads.md");
   private static final Pattern CLASS = Pattern.compile("`([A-Z][a-z]\\w+)(\\.\\w+)?`");
 
   /** The modules whose code runs in a node. */
@@ -32,10 +33,10 @@ class ArchitecturePageTest {
               + "\\s*\"([a-z-]+)\"");
 
   @Test
-  void everyClassThatThePageNamesIsThere() throws IOException {
+  void everyClassThatThePagesNameIsThere() throws IOException {
     Set<String> named =
         CLASS
-            .matcher(Files.readString(PAGE))
+            .matcher(Files.readString(PAGE) + Files.readString(THREADS_PAGE))
             .results()
             .map(match -> match.group(1))
             .collect(Collectors.toCollection(TreeSet::new));
@@ -45,7 +46,7 @@ class ArchitecturePageTest {
   }
 
   @Test
-  void thePageNamesEveryThreadOfANode() throws IOException {
+  void everyThreadOfANodeIsListed() throws IOException {
     Set<String> threads = new TreeSet<>();
     for (Path file : Checkout.sources()) {
       if (SOURCE_OF_NODE.matcher(file.toString()).matches()) {
@@ -57,7 +58,7 @@ class ArchitecturePageTest {
       }
     }
     assertTrue(threads.size() > 25, "the sources are not read: " + threads);
-    String page = Files.readString(PAGE);
+    String page = Files.readString(THREADS_PAGE);
     assertEquals(List.of(), threads.stream().filter(name -> !page.contains(name)).toList());
   }
 

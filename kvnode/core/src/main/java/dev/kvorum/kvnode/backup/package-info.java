@@ -8,6 +8,9 @@
  * by quorum ({@link dev.kvorum.kvnode.backup.LeaderlessReader}). A restore sends rows through the
  * logs of loading shards. Files, their format and their verification belong to {@code cli.backup}.
  *
+ * <p>When a shard is lost, {@code SurvivorChoice} chooses the replica to go on from, and {@code
+ * SuccessorFiller} copies its keys. {@code CopyChoice} has the rule for which copy is the best.
+ *
  * <p>{@link dev.kvorum.kvnode.backup.BackupControl} blocks the thread of a request. Pages are read
  * on virtual threads, never on the replica thread.
  */

@@ -209,7 +209,7 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
    */
   private boolean isNew(ClusterState state) {
     boolean isNewForFounder =
-        tools.isFounder().getAsBoolean() && state.level() == FeatureLevel.FIRST;
+        tools.isFounder().getAsBoolean() && state.level() == FeatureLevel.OLDEST;
     return !hasMetOlderVersion && (isNewForFounder || hasNoNodeStartedTwice(state));
   }
 

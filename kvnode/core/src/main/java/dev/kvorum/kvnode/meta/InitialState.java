@@ -49,7 +49,7 @@ final class InitialState {
         new NextIds(nextReplica, shards.size(), 1),
         List.of(),
         List.of(),
-        FeatureLevel.FIRST,
+        FeatureLevel.OLDEST,
         AccessState.EMPTY,
         Restores.awaiting(record.awaitedRestore()),
         List.of(),

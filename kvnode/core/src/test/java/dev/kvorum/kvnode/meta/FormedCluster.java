@@ -8,6 +8,11 @@ import java.util.stream.IntStream;
 public final class FormedCluster {
   private FormedCluster() {}
 
+  /** The same state at any feature level, also at one that only stored data has. */
+  public static ClusterState atLevel(ClusterState state, int level) {
+    return state.withLevel(level);
+  }
+
   public static ClusterState of(int shards, int replicas, long... nodeIds) {
     var members =
         IntStream.range(0, nodeIds.length)

@@ -42,7 +42,7 @@ class MetaJsonTest {
 
   @Test
   void theStateOfAClusterIsThisText() throws IOException {
-    check("cluster-state.json", InitialState.of(InitialStateTest.record(3, 3, 2)));
+    check("cluster-state.json", atFirstLevel(3, 3, 2));
   }
 
   /** With nodes of every kind, and much under way. */
@@ -54,7 +54,7 @@ class MetaJsonTest {
   /** A state of the first feature level has no such member, as nodes of 0.1.0 wouldn't know it. */
   @Test
   void theFeatureLevelIsPartOfTheTextFromTheSecondOn() {
-    ClusterState first = InitialState.of(InitialStateTest.record(3, 3, 2));
+    ClusterState first = atFirstLevel(3, 3, 2);
     ClusterState second = first.withLevel(2);
     String text = new String(MetaJson.encode(second), StandardCharsets.UTF_8);
     assertTrue(text.endsWith(",\"level\":2}"), text);
@@ -64,7 +64,7 @@ class MetaJsonTest {
   /** With a keyspace that is being made, one that is full, and a dropped one. */
   @Test
   void theStateOfAClusterWithKeyspacesIsThisText() throws IOException {
-    ScriptedCluster cluster = ScriptedCluster.formed(4, 3, 1);
+    ScriptedCluster cluster = new ScriptedCluster(atFirstLevel(4, 3, 1));
     cluster.does(KeyspaceCommandTest.create("dropped", 1)).reaches(2);
     cluster.does(new KeyspaceCommand.Drop(1, 168, AT));
     cluster.does(new KeyspaceStep.Configure(1, List.of(2L))).reaches(2);
@@ -78,7 +78,7 @@ class MetaJsonTest {
 
   @Test
   void theStateOfAClusterWhoseKeyspaceIsBeingReplacedIsThisText() throws IOException {
-    ScriptedCluster cluster = ScriptedCluster.formed(4, 3, 1);
+    ScriptedCluster cluster = new ScriptedCluster(atFirstLevel(4, 3, 1));
     cluster.does(RestoreCommandTest.begin("default", 17, true)).reaches(2);
     cluster.does(new RestoreCommand.Replace(1, 168, AT));
     check("cluster-state-restore.json", cluster.state.withLevel(FeatureLevel.RESTORES));
@@ -106,7 +106,7 @@ class MetaJsonTest {
 
   @Test
   void theStateOfARecordedRestoreIsThisText() throws IOException {
-    ScriptedCluster cluster = ScriptedCluster.formed(4, 3, 1);
+    ScriptedCluster cluster = new ScriptedCluster(atFirstLevel(4, 3, 1));
     RestoreRun run = RestoreRecordCommandTest.FIRST;
     cluster.does(RestoreRecordCommandTest.start(run, "default", "orders"));
     cluster.does(RestoreRecordCommandTest.begin(run, "default")).reaches(2);
@@ -117,7 +117,7 @@ class MetaJsonTest {
   /** With deletions that are to be forgotten, and a replica that has left. */
   @Test
   void theStateOfALeaderlessKeyspaceIsThisText() throws IOException {
-    ScriptedCluster cluster = ScriptedCluster.formed(4, 3, 1);
+    ScriptedCluster cluster = new ScriptedCluster(atFirstLevel(4, 3, 1));
     cluster.does(
         new KeyspaceCommand.Create(
             "carts",
@@ -142,8 +142,14 @@ class MetaJsonTest {
     check("cluster-state-leaderless.json", cluster.state.withLevel(FeatureLevel.LEADERLESS));
   }
 
+  /** The files hold the texts that clusters have stored since the first feature level. */
+  private static ClusterState atFirstLevel(int nodes, int replicationFactor, int shards) {
+    return InitialState.of(InitialStateTest.record(nodes, replicationFactor, shards))
+        .withLevel(FeatureLevel.FIRST);
+  }
+
   private static ClusterState busy() {
-    ScriptedCluster cluster = ScriptedCluster.formed(4, 3, 4);
+    ScriptedCluster cluster = new ScriptedCluster(atFirstLevel(4, 3, 4));
     cluster.does(new NodeCommand.NodeJoined(9, NodeCommand.NodeJoined.NEXT_ORDINAL, 1, "e:1", "z"));
     cluster.does(new NodeCommand.NodeJoined(10, 7, 1, "f:1", "z"));
     cluster.does(new NodeCommand.NodeDrained(10)).does(new NodeCommand.NodeRemoved(10));
@@ -162,7 +168,7 @@ class MetaJsonTest {
   @Test
   void theCommandsOfMetaAreTheseTexts() throws IOException {
     check("node-booted.json", new NodeCommand.NodeBooted(-2, 7, "host-1:7080", "b"));
-    check("form.json", new MetaCommand.Form(InitialState.of(InitialStateTest.record(1, 1, 1))));
+    check("form.json", new MetaCommand.Form(atFirstLevel(1, 1, 1)));
     var lines = new StringBuilder();
     for (MetaCommand command : commands()) {
       String text = new String(MetaJson.encode(command), StandardCharsets.UTF_8);
@@ -282,7 +288,7 @@ class MetaJsonTest {
 
   @Test
   void theStateOfAClusterWithUsersIsThisText() throws IOException {
-    ClusterState first = InitialState.of(InitialStateTest.record(1, 1, 1)).withLevel(2);
+    ClusterState first = atFirstLevel(1, 1, 1).withLevel(2);
     check("cluster-state-users.json", ADD_TOKEN.next(PUT_USER.next(first)));
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.KeyspaceSelection;
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -135,7 +136,8 @@ class RestoreCommandTest {
   }
 
   @Test
-  void versionsGoOnAboveThoseOfTheBackupAndOfAnEarlierRestore() {
+  void inAnOldLogVersionsGoOnAboveThoseOfTheBackupAndOfAnEarlierRestore() {
+    cluster.state = cluster.state.withLevel(FeatureLevel.FIRST);
     long highest = RestoreCommand.VERSION_MAX - 1;
     cluster.ignores(begin("a", RestoreCommand.VERSION_MAX + 1, false));
     cluster.does(begin("a", highest, false)).reaches(2).does(new RestoreCommand.Open(1, AT));

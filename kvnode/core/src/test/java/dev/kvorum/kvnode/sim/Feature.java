@@ -11,7 +11,7 @@ public enum Feature {
   ADMINISTRATOR(0),
   /** Another node joins. */
   JOINING_NODE(3, ADMINISTRATOR),
-  /** Nodes begin with older versions, and are upgraded one by one. */
+  /** Nodes begin with the release before, and are upgraded one by one. */
   UPGRADE(4),
   /** Clients use keys with a TTL, atomic batches and groups of writes. */
   LOCKS(3),

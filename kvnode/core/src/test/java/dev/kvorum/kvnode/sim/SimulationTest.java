@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.JavaProcess;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.sim.checkers.JournalHistory;
 import dev.kvorum.kvnode.sim.clients.LeaderlessClient;
 import java.time.Duration;
@@ -15,7 +14,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -235,7 +233,7 @@ class SimulationTest {
   private static final Map<Scenario.Kind, List<String>> RARE_CHANGES =
       Map.of(
           Scenario.Kind.STEADY,
-          Stream.concat(levelChanges(), Stream.of("snapshot chunks sent ahead")).toList(),
+          List.of("upgrades finished", "nodes that went back", "snapshot chunks sent ahead"),
           Scenario.Kind.COMPARED,
           List.of("comparisons failed"),
           Scenario.Kind.AGED,
@@ -273,15 +271,6 @@ class SimulationTest {
               "floods of WATCHES with refusals"),
           Scenario.Kind.ZONED,
           List.of("shards with fewer replicas", "shards with more replicas"));
-
-  /** An upgrade from each older level, and a node's way back to it. */
-  private static Stream<String> levelChanges() {
-    return IntStream.range(FeatureLevel.FIRST, FeatureLevel.NEWEST)
-        .boxed()
-        .flatMap(
-            old ->
-                Stream.of("level " + old + " to " + FeatureLevel.NEWEST, "back to level " + old));
-  }
 
   /** All kinds, or those that {@code -Dsim.kind=} names, with commas between them. */
   static List<Scenario.Kind> kinds() {

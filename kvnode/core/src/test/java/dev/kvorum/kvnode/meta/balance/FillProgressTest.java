@@ -4,13 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.KeyspaceStep;
-import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.meta.RestoreCommand;
 import dev.kvorum.kvnode.meta.RestoreConditions;
 import dev.kvorum.kvnode.meta.RestoreGuardCommand;
@@ -101,7 +99,7 @@ class FillProgressTest {
   }
 
   private void closeForFill(KeyspaceMode mode) {
-    cluster.does(new RaiseLevel(FeatureLevel.FILLS, List.of(100L, 101L, 102L)));
+
     cluster.does(create(mode)).reaches(OLD_SHARD).now++;
     cluster.does(new RestoreGuardCommand.Begin(create(mode), 0, RestoreConditions.FILL)).reaches(3);
     cluster.does(new RestoreCommand.Replace(NEW_KEYSPACE, 168, cluster.now));

@@ -3,7 +3,9 @@ package dev.kvorum.kvnode.meta.balance;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.FormedCluster;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.MemberCommand;
 import dev.kvorum.kvnode.meta.MetaCommand;
@@ -92,6 +94,14 @@ final class ModelCluster {
     state.shards().stream()
         .filter(shard -> shard.phase() == ShardPhase.FOUNDING)
         .forEach(shard -> groups.computeIfAbsent(shard.id(), _ -> ModelGroup.founded(shard)));
+  }
+
+  /** Commits a command as the replay of an old log does. */
+  void replay(MetaCommand.StateChange command) {
+    int level = state.level();
+    state = FormedCluster.atLevel(state, FeatureLevel.FIRST);
+    commit(command);
+    state = FormedCluster.atLevel(state, level);
   }
 
   BalancerPlan plan() {

@@ -227,11 +227,12 @@ final class RandomFaults {
     }
   }
 
+  /** Only a replacement from an old log needs the balancer: a node carries out a new one. */
   private void replace() {
     ShardDescriptor shard = someShard();
     Placement old = shard.replicas().get(random.nextInt(shard.replicas().size()));
     if (RequestValidation.replace(cluster.state(), shard.id(), old.node()).isEmpty()) {
-      cluster.commit(
+      cluster.replay(
           new MemberCommand.BeginReplace(
               shard.id(), shard.epoch(), old.replica(), "asked", cluster.now()));
     }

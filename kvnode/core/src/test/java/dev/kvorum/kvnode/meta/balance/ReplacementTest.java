@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.ComparisonCommand;
+import dev.kvorum.kvnode.meta.FormedCluster;
 import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand.SetReplicationFactor;
@@ -216,9 +218,12 @@ class ReplacementTest {
             List.of()));
   }
 
+  /** An old log began it: the old replica leaves first, and the balancer takes each step. */
   private void replace(long node) {
     assertEquals("", refusal(node));
+    cluster.state = FormedCluster.atLevel(cluster.state, FeatureLevel.FIRST);
     cluster.does(begin(node));
+    cluster.state = FormedCluster.atLevel(cluster.state, FeatureLevel.OLDEST);
   }
 
   private BeginReplace begin(long node) {

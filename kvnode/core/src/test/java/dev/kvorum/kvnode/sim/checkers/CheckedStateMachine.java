@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.sim.checkers;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.log.FeatureLevel;
-import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.RaiseLevel;
@@ -17,7 +16,6 @@ import dev.kvorum.kvnode.shard.machine.LogCommand;
 import dev.kvorum.kvnode.shard.machine.MetaMachine;
 import dev.kvorum.kvnode.shard.machine.RegisterMachine;
 import dev.kvorum.kvnode.shard.machine.ShardCommand;
-import dev.kvorum.kvnode.shard.machine.ShardCommandCodec;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.TimeCommand;
@@ -132,28 +130,11 @@ public record CheckedStateMachine(
 
   private int levelOf(Entry entry) {
     return switch (entry.kind()) {
-      case NOOP, MEMBERSHIP -> FeatureLevel.FIRST;
-      case SHARD -> levelOf(ShardCommandCodec.decode(entry.data()));
+      case NOOP, MEMBERSHIP, SHARD -> FeatureLevel.OLDEST;
       case COMMAND ->
           machine.keyValues().isPresent()
               ? CommandCodec.decodeStamped(entry.data()).featureLevel() // also a leader's own
               : machine.featureLevel(entry.data());
-    };
-  }
-
-  private static int levelOf(ShardCommand command) {
-    return switch (command) {
-      case ShardCommand.Begin _,
-          ShardCommand.Split _,
-          ShardCommand.Freeze _,
-          ShardCommand.Unfreeze _,
-          ShardCommand.Absorb _ ->
-          FeatureLevel.FIRST;
-      case ShardCommand.Configure configure ->
-          configure.settings().historyKeeps() == HistoryKeeps.KEYS
-              ? FeatureLevel.KEYSPACES
-              : FeatureLevel.FULL_HISTORIES;
-      case ShardCommand.Compare _ -> FeatureLevel.COMPARISONS;
     };
   }
 

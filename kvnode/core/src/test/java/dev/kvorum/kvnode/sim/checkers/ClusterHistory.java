@@ -59,7 +59,7 @@ public final class ClusterHistory {
   private final RunTotals runTotals;
   private final KeyHistory keys;
   private final Set<ShardComparison> comparisons = new HashSet<>(Set.of(ShardComparison.NONE));
-  private int level = FeatureLevel.FIRST;
+  private int level = FeatureLevel.OLDEST;
   private boolean allowsSuspects;
   private Optional<ClusterState> newestMap = Optional.empty();
 
@@ -69,14 +69,14 @@ public final class ClusterHistory {
     registers = new RegisterHistory(runTotals);
   }
 
-  /** The highest feature level for which meta has committed a raise. */
+  /** The highest feature level for which meta has committed a raise, and at least the floor. */
   public int level() {
     return level;
   }
 
   void levelRaised(int raised) {
     if (raised > level) {
-      runTotals.count("level %d to %d".formatted(level, raised));
+      runTotals.count("upgrades finished");
       level = raised;
     }
   }

@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.sim.checkers;
 
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Operation;
 import dev.kvorum.kvnode.meta.PartitionKey;
@@ -31,7 +30,7 @@ public final class LifetimeChecker {
   /** What the time in which all nodes were off does to the keys from before. */
   public enum Outage {
     COUNTS,
-    NEVER_COUNTS,
+
     MAY_COUNT,
     AWAITS_DECISION,
     /** The outage follows a step back of the date, so a part of it may need a decision. */
@@ -47,9 +46,6 @@ public final class LifetimeChecker {
 
   /** An idle shard with deadlines logs its time at least this often. */
   private static final long UNLOGGED_MILLIS_MAX = Duration.ofHours(1).toMillis();
-
-  /** What a merge below level 6 may take from a life. */
-  private static final long OLD_MERGE_MILLIS = 200;
 
   private static final class Life {
     final int hash;
@@ -79,9 +75,6 @@ public final class LifetimeChecker {
   private final SimContext context;
   private final Map<String, Life> lives = new HashMap<>();
   private final Map<Long, Integer> leadersByShard = new HashMap<>();
-  private long updatedAt;
-  private long idleMillis;
-  private long idleUntil;
 
   /** Reads that began earlier may find keys after their latest end. */
   private long punctualFrom;
@@ -156,20 +149,18 @@ public final class LifetimeChecker {
   }
 
   /** Running nodes take skipped time for a pause, and remove its expired keys only now. */
-  public void wasIdle(long millis) {
-    idleMillis = millis;
-    idleUntil = now();
+  public void wasIdle() {
     punctualFrom = now() + TOLERANCE_MILLIS;
     lives.values().forEach(life -> life.widen(0, INTERRUPTION_MILLIS));
   }
 
   /** All nodes have been off for this long, up to now. */
   public void wasOff(long millis, Outage outage) {
-    updatedAt += millis;
+
     for (Life life : lives.values()) {
       switch (outage) {
         case COUNTS -> {}
-        case NEVER_COUNTS -> life.postpone(millis);
+
         case MAY_COUNT -> life.widen(0, millis);
         case MAY_AWAIT_DECISION -> {
           life.widen(0, millis + UNLOGGED_MILLIS_MAX);
@@ -204,11 +195,7 @@ public final class LifetimeChecker {
 
   /** Widens the bounds by what has happened since the last call. Call it during each merge. */
   public void update() {
-    if (isBelowLevel6()) {
-      long correction = Math.ceilDiv(now() - updatedAt, 10); // shards approach the date
-      lives.values().forEach(life -> life.widen(correction, correction));
-    }
-    updatedAt = now();
+
     context
         .history()
         .newestMap()
@@ -222,7 +209,7 @@ public final class LifetimeChecker {
     int leaders = context.history().group(shard.id()).leaders();
     int newLeaders = leaders - leadersByShard.getOrDefault(shard.id(), 0);
     leadersByShard.put(shard.id(), leaders);
-    long perLeader = INTERRUPTION_MILLIS + (isBelowLevel6() ? unloggedMillisMax() : 0);
+
     List<Long> merges =
         map.merges()
             .filter(merge -> merge.shardsIn(map).contains(shard.id()))
@@ -230,20 +217,11 @@ public final class LifetimeChecker {
             .toList();
     for (Life life : lives.values()) {
       if (shard.range().contains(life.hash)) {
-        life.widen(0, newLeaders * perLeader);
+        life.widen(0, newLeaders * INTERRUPTION_MILLIS);
         if (life.merges.addAll(merges)) {
-          life.widen(isBelowLevel6() ? OLD_MERGE_MILLIS : 0, INTERRUPTION_MILLIS);
+          life.widen(0, INTERRUPTION_MILLIS);
         }
       }
     }
-  }
-
-  /** A leader whose handover is under way when time is skipped logs none of that time. */
-  private long unloggedMillisMax() {
-    return UNLOGGED_MILLIS_MAX + (now() - idleUntil <= TOLERANCE_MILLIS ? idleMillis : 0);
-  }
-
-  private boolean isBelowLevel6() {
-    return context.history().level() < FeatureLevel.LOGGED_DATES;
   }
 }

@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.sim.clients;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.ComparisonCommand;
 import dev.kvorum.kvnode.meta.MemberCommand;
@@ -33,16 +32,11 @@ public record ComparisonClient(SimContext context, List<SimNode> nodes, Splittab
   }
 
   private void ask(SimNode node) {
-    node.map()
-        .filter(map -> map.level() >= FeatureLevel.COMPARISONS)
-        .ifPresent(map -> MetaClient.propose(node, nextCommand(map)));
+    node.map().ifPresent(map -> MetaClient.propose(node, nextCommand(map)));
   }
 
   private MetaCommand nextCommand(ClusterState map) {
-    // Below the level of repairs a replacement removes a voter first, as docs/operate/upgrading.md
-    // warns.
-    if (random.nextInt(4) > 0
-        || (map.level() < FeatureLevel.REPAIRS && context.scenario().mayLoseNodes())) {
+    if (random.nextInt(4) > 0) {
       return new ComparisonCommand.Requested();
     }
     List<ShardDescriptor> shards =

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.sim.clients;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.Keyspace;
@@ -89,8 +88,7 @@ public final class FillClient {
   }
 
   private void tick() {
-    Optional<ClusterState> map =
-        ConvergenceChecker.newest(nodes).filter(known -> known.level() >= FeatureLevel.FILLS);
+    Optional<ClusterState> map = ConvergenceChecker.newest(nodes);
     map.ifPresent(this::check);
     boolean goesOn = context.hasRequests();
     if (goesOn && context.now() >= busyUntil) {
@@ -276,6 +274,6 @@ public final class FillClient {
 
   private void propose(LongFunction<MetaCommand> atMillis) {
     busyUntil = context.now() + 100 * EventQueue.MILLI;
-    MetaClient.proposeSoon(nodes, random, FeatureLevel.FILLS, atMillis);
+    MetaClient.proposeSoon(nodes, random, atMillis);
   }
 }

@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.sim.clients;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.sim.Feature;
@@ -32,10 +31,8 @@ public record HistoryClient(SimContext context, List<SimNode> nodes, SplittableR
             ? random.nextLong(100, HISTORY_MILLIS_MAX)
             : 0;
     MetaClient.proposeSoon(
-        nodes,
-        random,
-        FeatureLevel.WATCHES,
-        _ -> new KeyspaceCommand.SetHistory(Keyspace.FIRST, millis));
+        nodes, random, _ -> new KeyspaceCommand.SetHistory(Keyspace.FIRST, millis));
+
     if (context.hasRequests() || !hasHistory()) {
       context.events().after(SECOND, this::begin);
     }

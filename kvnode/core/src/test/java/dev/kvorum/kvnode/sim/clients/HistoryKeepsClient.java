@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.sim.clients;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
@@ -35,10 +34,7 @@ public record HistoryKeepsClient(SimContext context, List<SimNode> nodes, Splitt
 
   private void set(HistoryKeeps keeps) {
     MetaClient.proposeSoon(
-        nodes,
-        random,
-        FeatureLevel.FULL_HISTORIES,
-        _ -> new KeyspaceCommand.SetHistoryKeeps(Keyspace.FIRST, keeps));
+        nodes, random, _ -> new KeyspaceCommand.SetHistoryKeeps(Keyspace.FIRST, keeps));
   }
 
   private boolean keepsValues() {

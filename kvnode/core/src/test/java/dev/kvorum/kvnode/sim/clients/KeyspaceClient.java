@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.sim.clients;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
@@ -101,9 +100,7 @@ public final class KeyspaceClient {
   }
 
   private void ask(SimNode node, ClusterState map) {
-    if (map.level() < FeatureLevel.KEYSPACES) {
-      return;
-    }
+
     nextCommand(map, node.clock().wallMillis())
         .ifPresent(
             command -> {

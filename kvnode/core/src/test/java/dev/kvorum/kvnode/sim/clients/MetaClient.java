@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.sim.clients;
 
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.Keyspace;
@@ -75,14 +74,14 @@ public final class MetaClient {
     return asked.get(random.nextInt(asked.size()));
   }
 
-  /** Lets {@link #someNode} propose a command, if its map has a feature level. */
+  /** Lets {@link #someNode} propose a command, if it has a map. */
   static void proposeSoon(
-      List<SimNode> nodes, SplittableRandom random, int level, LongFunction<MetaCommand> atMillis) {
+      List<SimNode> nodes, SplittableRandom random, LongFunction<MetaCommand> atMillis) {
     SimNode node = someNode(nodes, random);
     node.after(
         node.shortly(),
         () -> {
-          if (node.map().filter(map -> map.level() >= level).isPresent()) {
+          if (node.map().isPresent()) {
             propose(node, atMillis.apply(node.clock().wallMillis()));
           }
         });
@@ -91,10 +90,7 @@ public final class MetaClient {
   /** Proposes a keyspace with the engine and the replication factor of the first keyspace. */
   public static void createKeyspace(SimNode node, String name, KeyspaceMode mode, int shardCount) {
     node.map()
-        .filter(
-            map ->
-                map.level() >= Math.max(FeatureLevel.KEYSPACES, FeatureLevel.LEADERLESS)
-                    && map.keyspace(name).isEmpty())
+        .filter(map -> map.keyspace(name).isEmpty())
         .ifPresent(
             map -> {
               Keyspace first = map.keyspace(Keyspace.FIRST).orElseThrow();

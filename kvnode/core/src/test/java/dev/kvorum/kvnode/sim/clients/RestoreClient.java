@@ -5,7 +5,6 @@ import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.CutRefusedException;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
@@ -91,9 +90,7 @@ public final class RestoreClient {
             () -> {
               if (!hasStopped()) {
                 if (context.now() >= busyUntil) {
-                  ConvergenceChecker.newest(nodes)
-                      .filter(map -> map.level() >= FeatureLevel.RESTORES)
-                      .ifPresent(this::goOn);
+                  ConvergenceChecker.newest(nodes).ifPresent(this::goOn);
                 }
                 begin();
               }
@@ -265,6 +262,6 @@ public final class RestoreClient {
   }
 
   private void propose(LongFunction<MetaCommand> atMillis) {
-    MetaClient.proposeSoon(nodes, random, FeatureLevel.RESTORES, atMillis);
+    MetaClient.proposeSoon(nodes, random, atMillis);
   }
 }

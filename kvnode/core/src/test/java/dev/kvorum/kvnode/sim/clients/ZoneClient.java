@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.sim.clients;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
@@ -43,12 +42,8 @@ public final class ZoneClient {
             () -> {
               if (context.hasFaults()) {
                 SimNode node = MetaClient.someNode(nodes, random);
-                node.after(
-                    node.shortly(),
-                    () ->
-                        node.map()
-                            .filter(map -> map.level() >= FeatureLevel.TOPOLOGY)
-                            .ifPresent(map -> ask(node, map)));
+                node.after(node.shortly(), () -> node.map().ifPresent(map -> ask(node, map)));
+
                 begin();
               }
             });

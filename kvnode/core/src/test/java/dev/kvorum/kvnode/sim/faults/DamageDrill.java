@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.sim.faults;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.ComparisonCommand;
 import dev.kvorum.kvnode.meta.Placement;
@@ -48,9 +47,8 @@ public final class DamageDrill {
             .filter(
                 shard -> ComparisonSummary.isComparable(map(), shard) && shard.voters().size() > 2)
             .toList();
-    if (shards.isEmpty()
-        || map().level() < FeatureLevel.COMPARISONS
-        || !map().operations().isEmpty()) {
+    if (shards.isEmpty() || !map().operations().isEmpty()) {
+
       return;
     }
     shardId = shards.get(random.nextInt(shards.size())).id();

@@ -4,7 +4,6 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.NodeInfo;
@@ -112,9 +111,7 @@ final class DataDamage {
   }
 
   private void addDamage(SimNode victim, long replica, EngineDamage.Kind kind) {
-    if (victim.map().orElseThrow().level() < FeatureLevel.REPAIRS) {
-      context.history().allowSuspects(); // as an unreadable replica is one at that level
-    }
+
     victim.engines().damage().add(replica, kind);
     hasStruck = true;
   }
@@ -236,8 +233,7 @@ final class DataDamage {
   }
 
   private static boolean sparesAnyNode(ClusterState map) {
-    return map.level() >= FeatureLevel.REPAIRS
-        && map.nodes().stream().noneMatch(NodeInfo::givenUp)
+    return map.nodes().stream().noneMatch(NodeInfo::givenUp)
         && map.shards().stream().allMatch(shard -> shard.voters().size() > 2);
   }
 }

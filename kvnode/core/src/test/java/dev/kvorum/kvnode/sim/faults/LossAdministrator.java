@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.sim.faults;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 
 import dev.kvorum.kvnode.backup.RecoveryPlan;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
@@ -147,7 +146,7 @@ public final class LossAdministrator {
     long now = core.context().clock().wallMillis();
     Optional<Keyspace> found = keyspace().flatMap(newest -> map.keyspace(newest.id()));
     if (found.isEmpty()) {
-      if (context.hasFaults() && keyspace().isEmpty() && map.level() >= level()) {
+      if (context.hasFaults() && keyspace().isEmpty()) {
         create(core, map, now);
       }
       return;
@@ -194,10 +193,6 @@ public final class LossAdministrator {
                         HISTORY_MILLIS,
                         0,
                         now)));
-  }
-
-  private int level() {
-    return replicas() > 1 ? FeatureLevel.SURVIVORS : FeatureLevel.LOST_SHARDS;
   }
 
   private void giveUp(RecoverySteps steps, ClusterState map, ShardLoss loss, long now) {

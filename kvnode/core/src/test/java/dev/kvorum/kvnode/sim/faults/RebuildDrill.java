@@ -4,7 +4,6 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
 import dev.kvorum.kvnode.control.ObservedCluster;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.replica.CopyProgress;
@@ -91,8 +90,7 @@ public final class RebuildDrill {
   }
 
   private boolean isAtRest(ClusterState map) {
-    return map.level() >= FeatureLevel.SNAPSHOT_STREAMS
-        && map.operations().isEmpty()
+    return map.operations().isEmpty()
         && map.nodes().size() == nodes.size()
         && map.nodes().stream().allMatch(node -> node.state().isUsable())
         && nodes.stream()

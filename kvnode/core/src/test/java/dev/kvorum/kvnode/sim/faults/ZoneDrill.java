@@ -4,7 +4,6 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
 import dev.kvorum.kvnode.control.ObservedCluster;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
@@ -59,7 +58,7 @@ public final class ZoneDrill {
   }
 
   public void run() {
-    if (map().level() < FeatureLevel.TOPOLOGY || !canSurviveZone()) {
+    if (!canSurviveZone()) {
       return;
     }
     spread(random.nextBoolean() ? 3 : 5);

@@ -46,10 +46,6 @@ public final class ComparisonMutations {
                 code.lload(1).lload(3).invokestatic(Mutation.type(SELF), "equal", type).areturn()));
   }
 
-  static Mutation atAnyLevel() {
-    return Mutation.returns("compare.ComparisonRequest", "isAllowed", true);
-  }
-
   public static ShardComparison equal(long round, long atMillis) {
     return ShardComparison.of(round, atMillis, List.of(), List.of());
   }

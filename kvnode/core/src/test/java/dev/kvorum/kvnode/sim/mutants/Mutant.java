@@ -263,9 +263,6 @@ public enum Mutant {
   /** The return of the date after a step back counts as an outage (safety rule A30). */
   FORGETS_STEPS_BACK(TimeMutations.forgetsStepsBack()),
 
-  /** A merge waits until the times of its shards are close (safety rule A26). */
-  WAITS_FOR_EQUAL_TIMES(AGED, TimeMutations.waitsForEqualTimes()),
-
   /** An increment after a merge lacks the keys whose deadlines were shifted (safety rule H8). */
   SKIPS_SHIFTED_DEADLINES(RECORDED, TimeMutations.skipsShiftedDeadlines()),
 
@@ -394,8 +391,6 @@ public enum Mutant {
   /** A comparison without an answer counts as equal (safety rule C9). */
   TAKES_SILENCE_AS_EQUAL(COMPARED, ComparisonMutations.silenceAsEqual()),
 
-  /** Shards are compared before all nodes know the entry. */
-  COMPARES_BELOW_ITS_LEVEL(COMPARED, ComparisonMutations.atAnyLevel()),
   /** A replica that has lost its state applies entries to an empty engine (safety rule D1). */
   APPLIES_WITHOUT_STATE(RepairMutations.appliesWithoutState()),
   /** Damaged files are deleted before a snapshot has arrived (safety rule D2). */

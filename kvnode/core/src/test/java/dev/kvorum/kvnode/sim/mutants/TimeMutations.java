@@ -65,11 +65,6 @@ final class TimeMutations {
     return Mutation.returns("shard.replica.DateSchedule", "mayHaveOverdueKeys", false);
   }
 
-  static Mutation waitsForEqualTimes() {
-    return Mutation.skips(
-        "meta.balance.MergeClocks", "holds", "meta.ClusterState.level", CodeBuilder::iconst_5);
-  }
-
   static Mutation keepsItsOwnVersionTime() {
     return new Mutation(
         "shard.leaderless.ClockExchange",

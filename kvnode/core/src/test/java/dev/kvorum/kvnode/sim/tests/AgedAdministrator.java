@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.sim.tests;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
 import dev.kvorum.kvnode.control.ObservedCluster;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.MemberCommand;
 import dev.kvorum.kvnode.meta.OperationCause;
 import dev.kvorum.kvnode.meta.OperationPhase;
@@ -56,11 +55,6 @@ record AgedAdministrator(DirectedCluster cluster, SplittableRandom random) {
     return cluster.map().merges().findAny().isPresent();
   }
 
-  boolean isUpgraded() {
-    return cluster.history().level() >= FeatureLevel.LOGGED_DATES;
-  }
-
-  /** Below level 6 a merge may wait for clocks, so it has to end only after the upgrade. */
   void awaitOperations() {
     await(
         "each shard has a leader",
@@ -69,9 +63,7 @@ record AgedAdministrator(DirectedCluster cluster, SplittableRandom random) {
                 && cluster.shards().stream()
                     .allMatch(shard -> cluster.leading(shard.id()).isPresent()));
     cluster.pass(1_000);
-    if (isUpgraded()) {
-      await("each operation ends", () -> ConvergenceChecker.unfinished(cluster.map()).isEmpty());
-    }
+    await("each operation ends", () -> ConvergenceChecker.unfinished(cluster.map()).isEmpty());
     await(
         "the counting of gaps ends",
         () ->

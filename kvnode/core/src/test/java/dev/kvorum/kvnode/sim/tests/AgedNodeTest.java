@@ -4,12 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
-import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.shard.machine.Fences;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
@@ -24,21 +22,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What nodes have gathered stays while they may go back to 0.5.0, and goes with level 6. */
+/** Nodes merge what they have gathered about removed replicas and former nodes. */
 class AgedNodeTest {
-  private static final int LEVEL_BEFORE = 5;
+
   private static final int FORMER_NODES = 600;
 
   private final DirectedCluster cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY);
   private final SimNode node = cluster.node(0);
-
-  @BeforeEach
-  void runTheReleaseBefore() {
-    upgradeTo(LEVEL_BEFORE);
-  }
 
   @AfterEach
   void close() {
@@ -46,7 +38,8 @@ class AgedNodeTest {
   }
 
   @Test
-  void rule2_tombstonesAreMergedOnlyAfterTheUpgradeAndNoneIsLost() throws IOException {
+  void rule2_tombstonesAreMergedAndNoneIsLost() throws IOException {
+    cluster.raiseLevel();
     cluster.createKeyspace("gone", 1, KeyspaceMode.RAFT, _ -> true);
     cluster.until("it serves", () -> cluster.isServing("gone"));
     long removed =
@@ -55,10 +48,7 @@ class AgedNodeTest {
         new KeyspaceCommand.Drop(cluster.map().keyspace("gone").orElseThrow().id(), 0, 0));
     cluster.until("it is deleted", () -> node.hasDeleted(removed));
     cluster.pass(3_000);
-    assertTrue(hasSingleTombstones());
 
-    upgradeTo(FeatureLevel.RANGE_TOMBSTONES);
-    cluster.pass(3_000);
     cluster.losePower(node);
     assertFalse(hasSingleTombstones());
     cluster.boot(node);
@@ -67,7 +57,8 @@ class AgedNodeTest {
   }
 
   @Test
-  void ruleT1_anIdleShardMergesTheFencesOfFormerNodesOnlyAfterTheUpgrade() {
+  void ruleT1_anIdleShardMergesTheFencesOfFormerNodes() {
+    cluster.raiseLevel();
     List<AttemptId> attempts = new ArrayList<>();
     LongStream.rangeClosed(1, FORMER_NODES)
         .forEach(former -> attempts.add(attempt(former, former)));
@@ -75,23 +66,13 @@ class AgedNodeTest {
     long withWrongDate = FORMER_NODES + 1;
     attempts.add(attempt(withWrongDate, Long.MAX_VALUE / 2));
     send(new TransactionStep.Forget(attempts));
-    cluster.pass(5_000);
-    assertEquals(attempts.size(), nodesWithFences().size());
 
-    upgradeTo(FeatureLevel.COMMON_FENCES);
     cluster.pass(15_000);
     assertEquals(Set.of(node.id(), withWrongDate), nodesWithFences());
     assertEquals(
         new Outcome.Forgotten(FORMER_NODES),
         send(new TransactionStep.Resolve(attempts.getFirst())));
     cluster.untilConverged();
-  }
-
-  private void upgradeTo(int level) {
-    cluster.nodes().forEach(each -> FeatureLevelTest.install(cluster, each, level));
-    cluster.propose(new RaiseLevel(level, cluster.nodes().stream().map(SimNode::id).toList()));
-    cluster.pass(1_000);
-    assertEquals(level, cluster.map().level());
   }
 
   private boolean hasSingleTombstones() throws IOException {

@@ -78,7 +78,7 @@ public final class AgedRun {
     long episodes = Math.max(2, context.scenario().nanos() / NANOS_PER_EPISODE);
     long upgradeAt = random.nextLong(1, episodes);
     for (int i = 0; i < episodes; i++) {
-      if (i == upgradeAt && !administrator.isUpgraded()) {
+      if (i == upgradeAt && context.scenario().has(Feature.UPGRADE)) {
         upgrade();
       }
       liveThrough(Episode.values()[random.nextInt(Episode.values().length)]);
@@ -95,10 +95,7 @@ public final class AgedRun {
 
   /** Some shards get their first write with a wrong date, and so begin at a wrong time. */
   private void form() {
-    int level =
-        context.scenario().has(Feature.UPGRADE)
-            ? FeatureLevel.LOGGED_DATES - 1
-            : FeatureLevel.NEWEST;
+    int level = context.scenario().has(Feature.UPGRADE) ? FeatureLevel.OLDEST : FeatureLevel.NEWEST;
     machines.stopAll();
     cluster.nodes().forEach(node -> node.install(level));
     switch (random.nextInt(4)) {
@@ -154,7 +151,7 @@ public final class AgedRun {
       case OUTAGE_BEYOND_THE_LIMIT -> {
         switchOff(
             LIMIT_MILLIS + random.nextLong(DAY_MILLIS, 100 * DAY_MILLIS), Outage.AWAITS_DECISION);
-        needsDecision = administrator.isUpgraded();
+        needsDecision = true;
         switchOn();
       }
       case OUTAGE_WITH_ONE_WRONG_DATE -> returnWithOneWrongDate();
@@ -171,7 +168,7 @@ public final class AgedRun {
   private void idle(long millis) {
     administrator.awaitRest();
     context.events().skip(millis * MILLI);
-    lifetimes.wasIdle(millis);
+    lifetimes.wasIdle();
     cluster.pass(2_000); // for the work that the nodes would have done meanwhile
   }
 
@@ -193,12 +190,12 @@ public final class AgedRun {
     return random.nextLong(random.nextInt(4) == 0 ? 600_000 : LIMIT_MILLIS - DAY_MILLIS);
   }
 
-  private void switchOff(long millis, Outage fromLevel6) {
+  private void switchOff(long millis, Outage planned) {
     mayBeginOperation();
     if (ConvergenceChecker.unfinished(cluster.map()).isPresent()) {
       context.totals().count("outages during an operation");
     }
-    Outage outage = administrator.isUpgraded() ? fromLevel6 : Outage.NEVER_COUNTS;
+    Outage outage = planned;
     if (outage == Outage.COUNTS && administrator.expectsReturnOfDate()) {
       outage = Outage.MAY_AWAIT_DECISION;
       needsDecision = true;
@@ -252,7 +249,7 @@ public final class AgedRun {
     }
     machines.changeLeaders();
     useDates();
-    if (administrator.isUpgraded() && random.nextBoolean()) {
+    if (random.nextBoolean()) {
       checkLeaderlessWrites();
     }
   }
@@ -276,9 +273,7 @@ public final class AgedRun {
    * outage, so the administrator dismisses whatever stays undecided.
    */
   private void missAStep() {
-    if (!administrator.isUpgraded()) {
-      return;
-    }
+
     machines.correctDates();
     if (needsDecision) {
       decide();

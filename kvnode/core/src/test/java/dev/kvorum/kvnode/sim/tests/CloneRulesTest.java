@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.peer.RefusedCopy;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -16,11 +15,10 @@ import dev.kvorum.kvnode.sim.world.DiskImage;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A second process with the id of a node that still runs: safety rule 3a. */
 @Tag("gate")
@@ -34,30 +32,20 @@ class CloneRulesTest {
     BEFORE_THE_LAST_START
   }
 
-  record Case(Copied copied, int level) {}
-
-  static Stream<Case> cases() {
-    return Stream.of(
-        new Case(Copied.JUST_NOW, FeatureLevel.RUNNING_TIMES - 1),
-        new Case(Copied.JUST_NOW, FeatureLevel.NEWEST),
-        new Case(Copied.MINUTES_AGO, FeatureLevel.NEWEST),
-        new Case(Copied.BEFORE_THE_LAST_START, FeatureLevel.NEWEST));
-  }
-
   /** Otherwise the clone's higher boot counter makes the others refuse the original for good. */
   @ParameterizedTest
-  @MethodSource("cases")
-  void rule3a_aCloneNeverEvictsItsOriginal(Case drawn) {
+  @EnumSource
+  void rule3a_aCloneNeverEvictsItsOriginal(Copied copied) {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
-      cluster.raiseLevelTo(drawn.level());
+      cluster.raiseLevel();
       SimNode original = cluster.node(2);
       cluster.pass(2_000);
       DiskImage image = original.image();
-      if (drawn.copied() == Copied.BEFORE_THE_LAST_START) {
+      if (copied == Copied.BEFORE_THE_LAST_START) {
         cluster.kill(original);
         cluster.boot(original);
       }
-      cluster.pass(drawn.copied() == Copied.MINUTES_AGO ? 130_000 : 2_000);
+      cluster.pass(copied == Copied.MINUTES_AGO ? 130_000 : 2_000);
       SimNode clone = cluster.add();
       clone.restore(image);
       cluster.boot(clone);

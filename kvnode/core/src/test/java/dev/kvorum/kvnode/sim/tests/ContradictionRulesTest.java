@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
@@ -139,12 +138,12 @@ class ContradictionRulesTest {
 
   /**
    * Otherwise the other replicas take the deleted value for a write that they have missed. No other
-   * sign shows the copy's age: running times aren't in use yet, and meta gets a new leader.
+   * sign shows the copy's age: it has the node's latest running times, and meta gets a new leader.
    */
   @Test
   void rule3b_aReplicaThatLacksForgottenDeletionsEntersNoEpoch() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.TIGHT)) {
-      cluster.raiseLevelTo(FeatureLevel.RUNNING_TIMES - 1);
+      cluster.raiseLevel();
       cluster.createKeyspace(CARTS, 1, KeyspaceMode.LEADERLESS, _ -> true);
       cluster.until("it serves", () -> cluster.isServing(CARTS));
       cluster.pass(5_000);
@@ -162,7 +161,7 @@ class ContradictionRulesTest {
                   .anyMatch(shard -> shard.deletions().forgotten() >= deletion));
       cluster.pass(1_000);
       cluster.nodes().forEach(cluster::kill);
-      old.restore(image);
+      old.restore(image.withIdentityOf(old.image()));
       cluster.others(old).forEach(cluster::boot);
       cluster.pass(2_000);
       cluster.boot(old);

@@ -21,7 +21,6 @@ import dev.kvorum.kvnode.meta.OperationCause;
 import dev.kvorum.kvnode.meta.OperationCommand;
 import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.meta.PartitionKey;
-import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.InitialPlacement;
 import dev.kvorum.kvnode.shard.machine.command.Command;
@@ -334,29 +333,11 @@ public final class DirectedCluster implements AutoCloseable {
                 .allMatch(node -> node.map().orElseThrow().level() == FeatureLevel.NEWEST));
   }
 
-  /** Forms the cluster in meta, with nodes of the release that knows no higher feature level. */
-  void raiseLevelTo(int level) {
-    if (level == FeatureLevel.NEWEST) {
-      raiseLevel();
-      return;
-    }
-    restartWith(level);
-    registerFirstStarts();
-    finishUpgradeTo(level);
-  }
-
   /** Restarts all nodes at once, with the release that knows no higher feature level. */
   void restartWith(int level) {
-    nodes.forEach(node -> node.install(level));
     nodes.forEach(this::kill);
+    nodes.forEach(node -> node.install(level));
     nodes.forEach(this::boot);
-  }
-
-  void finishUpgradeTo(int level) {
-    propose(new RaiseLevel(level, nodes.stream().map(SimNode::id).toList()));
-    until(
-        "level " + level,
-        () -> nodes.stream().allMatch(node -> node.map().orElseThrow().level() == level));
   }
 
   /** Makes a keyspace with three replicas of each shard, and doesn't wait for it. */

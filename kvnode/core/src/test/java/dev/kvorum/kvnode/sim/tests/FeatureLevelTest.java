@@ -1,15 +1,20 @@
 package dev.kvorum.kvnode.sim.tests;
 
+import static dev.kvorum.kvnode.sim.clients.SimClient.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.NodeState;
+import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.world.SimNode;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -50,15 +55,12 @@ class FeatureLevelTest {
   @Test
   void restartedNodesDoNotTakeTheirClusterForNewWhileTheMapHasTheirFirstBoots() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
-      for (int level : List.of(FeatureLevel.FIRST, FeatureLevel.NEWEST)) {
-        cluster.nodes().forEach(cluster::kill);
-        cluster.nodes().forEach(node -> node.install(level));
-        cluster.nodes().forEach(cluster::boot);
-      }
+      cluster.restartWith(FeatureLevel.OLDEST);
+      cluster.restartWith(FeatureLevel.NEWEST);
       cluster.registerFirstStarts();
       cluster.pass(5_000);
       assertTrue(cluster.map().nodes().stream().allMatch(node -> node.boot() == 1));
-      assertEquals(FeatureLevel.FIRST, cluster.map().level());
+      assertEquals(FeatureLevel.OLDEST, cluster.map().level());
     }
   }
 
@@ -69,7 +71,7 @@ class FeatureLevelTest {
       cluster.propose(new MetaCommand.Form(cluster.formed()));
       SimNode old = cluster.node(2);
       cluster.kill(old);
-      old.install(FeatureLevel.FIRST);
+      old.install(FeatureLevel.OLDEST);
       cluster.boot(old);
       cluster.pass(2_000);
       cluster.registerFirstStarts();
@@ -77,19 +79,20 @@ class FeatureLevelTest {
       old.install(FeatureLevel.NEWEST);
       cluster.boot(old);
       cluster.pass(5_000);
-      assertEquals(FeatureLevel.FIRST, cluster.map().level());
+      assertEquals(FeatureLevel.OLDEST, cluster.map().level());
 
       cluster.nodes().forEach(node -> install(cluster, node, FeatureLevel.NEWEST));
       cluster.pass(5_000);
       assertTrue(cluster.leaderOf(ShardDescriptor.META) != old, "a founder of this version leads");
-      assertEquals(FeatureLevel.FIRST, cluster.map().level(), "the founders remember the old node");
+      assertEquals(
+          FeatureLevel.OLDEST, cluster.map().level(), "the founders remember the old node");
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3})
+  @Test
   @Tag("slow")
-  void anUpgradeCanBeUndoneUntilItIsFinished(int old) {
+  void anUpgradeCanBeUndoneUntilItIsFinished() {
+    int old = FeatureLevel.OLDEST;
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
       cluster.nodes().forEach(node -> install(cluster, node, old));
       cluster.pass(WAIT_MILLIS);
@@ -112,21 +115,19 @@ class FeatureLevelTest {
   }
 
   @Test
-  @Tag("slow")
-  void aClusterOfTwoVersionsRisesToTheLevelOfTheOlderOneThoughTheNewerOneLeads() {
+  void aCommandAboveTheLevelIsRefusedUntilTheUpgradeIsFinished() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
-      SimNode leader = cluster.leaderOf(ShardDescriptor.META);
-      SimNode older = cluster.node((leader.ordinal() + 1) % 3);
-      install(cluster, older, 2);
-      cluster.pass(5_000);
-      assertEquals(FeatureLevel.FIRST, lowest(cluster));
-      cluster.pass(WAIT_MILLIS);
-      assertEquals(leader, cluster.leaderOf(ShardDescriptor.META));
-      assertEquals(2, lowest(cluster));
+      cluster.restartWith(FeatureLevel.OLDEST);
+      cluster.registerFirstStarts();
+      cluster.restartWith(FeatureLevel.NEWEST);
+      Command put =
+          Command.Put.keepingTtl(bytes("k"), bytes("v"), new Condition.Always(), Optional.empty());
+      assertEquals(new Outcome.FeatureNotEnabled(), cluster.write(put));
 
-      install(cluster, older, FeatureLevel.NEWEST);
-      cluster.pass(5_000);
-      assertEquals(2, lowest(cluster), "the wait begins anew for the next level");
+      cluster.propose(
+          new RaiseLevel(FeatureLevel.NEWEST, cluster.nodes().stream().map(SimNode::id).toList()));
+      cluster.pass(1_000);
+      assertInstanceOf(Outcome.Created.class, cluster.write(put));
     }
   }
 
@@ -136,7 +137,7 @@ class FeatureLevelTest {
   void anOldNodeThatWasDeadComesBackWithTheNewVersionOnly() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
       SimNode away = cluster.node(2);
-      install(cluster, away, FeatureLevel.FIRST);
+      install(cluster, away, FeatureLevel.OLDEST);
       cluster.kill(away);
       cluster.until("it counts as dead", () -> stateOf(cluster, away).isDead());
       cluster.pass(WAIT_MILLIS);
@@ -145,11 +146,11 @@ class FeatureLevelTest {
       cluster.boot(away);
       cluster.pass(5_000);
       assertTrue(stateOf(cluster, away).isDead(), "the others refuse the old version");
-      assertEquals(FeatureLevel.FIRST, away.map().orElseThrow().level());
+      assertEquals(FeatureLevel.OLDEST, away.map().orElseThrow().level());
       install(cluster, away, FeatureLevel.NEWEST);
       cluster.until("it is back", () -> !stateOf(cluster, away).isDead());
       cluster.until("it knows the level", () -> lowest(cluster) == FeatureLevel.NEWEST);
-      install(cluster, away, FeatureLevel.FIRST);
+      install(cluster, away, FeatureLevel.OLDEST);
       assertEquals(SimNode.State.REFUSED, away.state());
     }
   }
@@ -157,7 +158,7 @@ class FeatureLevelTest {
   @Test
   void aNodeWithoutRoomForTheLevelRefusesToFinishTheUpgradeUntilItHasSome() {
     try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
-      cluster.nodes().forEach(node -> install(cluster, node, FeatureLevel.FIRST));
+      cluster.nodes().forEach(node -> install(cluster, node, FeatureLevel.OLDEST));
       cluster.nodes().forEach(node -> install(cluster, node, FeatureLevel.NEWEST));
       SimNode full = cluster.node(0);
       for (int i = 0; i < 2; i++) { // the second time takes the reserve
@@ -180,7 +181,7 @@ class FeatureLevelTest {
     return refusal.join();
   }
 
-  static void install(DirectedCluster cluster, SimNode node, int level) {
+  private static void install(DirectedCluster cluster, SimNode node, int level) {
     cluster.kill(node);
     node.install(level);
     cluster.boot(node);

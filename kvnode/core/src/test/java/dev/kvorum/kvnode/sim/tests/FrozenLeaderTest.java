@@ -187,14 +187,6 @@ class FrozenLeaderTest {
     assertEquals(new Outcome.Unknown(), soon(ends));
   }
 
-  @Test
-  void belowItsFeatureLevelTheWriteStaysUnknown() {
-    findRoles();
-    leader.pause(2 * PAUSE_NANOS);
-
-    assertEquals(new Outcome.Unknown(), cluster.write(follower, put("k", "v")));
-  }
-
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aReadDoesNotWaitForAFrozenNode(boolean hasReplica) {
@@ -216,10 +208,7 @@ class FrozenLeaderTest {
   private void start() {
     cluster.raiseLevel();
     cluster.pass(1_000);
-    findRoles();
-  }
 
-  private void findRoles() {
     leader = cluster.leader();
     follower = followers().getFirst();
     spare = cluster.spareFor(cluster.shard());

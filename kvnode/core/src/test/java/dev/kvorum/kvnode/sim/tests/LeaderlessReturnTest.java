@@ -9,11 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
-import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.EngineKeys;
 import dev.kvorum.kvnode.shard.machine.RegisterReader;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -48,21 +45,12 @@ class LeaderlessReturnTest {
   private SimNode stays;
   private SimNode away;
 
-  private void begin(EngineKind engine, int level) {
+  private void begin(EngineKind engine) {
     var shape = new Scenario.Shape(3, 1, 3, engine);
     cluster = DirectedCluster.of(shape, DirectedCluster.ROOMY, DirectedCluster.WAL);
     stays = cluster.node(0);
     away = cluster.node(2);
-    if (level < FeatureLevel.NEWEST) {
-      cluster.kill(stays);
-      stays.install(level);
-      cluster.boot(stays);
-      cluster.registerFirstStarts();
-      cluster.propose(new RaiseLevel(level, cluster.nodes().stream().map(SimNode::id).toList()));
-    } else {
-      cluster.raiseLevel();
-    }
-    assertEquals(level, cluster.map().level());
+    cluster.raiseLevel();
     cluster.nodes().forEach(node -> node.heap.limitJournals(JOURNAL_CHUNKS));
     cluster.createKeyspace(CARTS, 1, KeyspaceMode.LEADERLESS, _ -> true);
     cluster.until("it serves", () -> cluster.isServing(CARTS));
@@ -79,7 +67,7 @@ class LeaderlessReturnTest {
   @ParameterizedTest
   @EnumSource
   void aKilledReplicaIsCurrentBeforeItsSweepEnds(EngineKind engine) {
-    begin(engine, FeatureLevel.NEWEST);
+    begin(engine);
     for (int i = 1; i <= MORE_THAN_A_JOURNAL; i++) { // and more than a page of a sweep
       write(stays, put("a" + i, "v".repeat(1_000)));
       if (i % 50 == 0) {
@@ -109,7 +97,7 @@ class LeaderlessReturnTest {
 
   @Test
   void bothSidesOfAPartitionGetEachOthersWritesWithoutASweep() {
-    begin(EngineKind.MEMORY, FeatureLevel.NEWEST);
+    begin(EngineKind.MEMORY);
     long begun = cluster.now();
     cluster.isolate(away);
     writeToOne(away, put("alone", "v"));
@@ -126,7 +114,7 @@ class LeaderlessReturnTest {
 
   @Test
   void aFrozenReplicaNeedsNoSweep() {
-    begin(EngineKind.MEMORY, FeatureLevel.NEWEST);
+    begin(EngineKind.MEMORY);
     long begun = cluster.now();
     away.pause(10 * SECOND);
     List<String> missed = missWrites(50);
@@ -139,7 +127,7 @@ class LeaderlessReturnTest {
   /** Otherwise it is called current with the newest writes alone. */
   @Test
   void ruleL14_aReplicaThatMissedMoreThanTheJournalsHoldIsCurrentAfterASweep() {
-    begin(EngineKind.MEMORY, FeatureLevel.NEWEST);
+    begin(EngineKind.MEMORY);
     long begun = cluster.now();
     cluster.kill(away);
     List<String> missed = missWrites(MORE_THAN_A_JOURNAL);
@@ -162,7 +150,7 @@ class LeaderlessReturnTest {
   /** Otherwise a restart during the sweep hides the gap. */
   @Test
   void ruleL14_aGapOutlastsARestart() {
-    begin(EngineKind.MEMORY, FeatureLevel.NEWEST);
+    begin(EngineKind.MEMORY);
     cluster.kill(away);
     List<String> missed = missWrites(MORE_THAN_A_JOURNAL);
     cluster.isolate(away);
@@ -179,7 +167,7 @@ class LeaderlessReturnTest {
 
   @Test
   void aNodeWithAnEmptyDiskIsCurrentAfterASweep() {
-    begin(EngineKind.MEMORY, FeatureLevel.NEWEST);
+    begin(EngineKind.MEMORY);
     cluster.kill(away);
     away.wipe();
     List<String> missed = missWrites(10);
@@ -193,7 +181,7 @@ class LeaderlessReturnTest {
   /** Journals prove nothing about rows that an engine has lost. */
   @Test
   void ruleL9_journalsLetNoDeletionBeForgotten() {
-    begin(EngineKind.MEMORY, FeatureLevel.NEWEST);
+    begin(EngineKind.MEMORY);
     cluster.isolate(away);
     write(stays, delete("deleted"));
     cluster.pass(Scenario.DIRECTED_SWEEP_INTERVAL.toMillis());
@@ -206,20 +194,6 @@ class LeaderlessReturnTest {
       assertTrue(hasSweptSince(node, begun));
       assertEquals(Optional.empty(), valueAt(node, "deleted"));
     }
-  }
-
-  @Test
-  void besideAnOlderVersionASweepDoesTheWork() {
-    begin(EngineKind.MEMORY, FeatureLevel.JOURNALS - 1);
-    long begun = cluster.now();
-    cluster.kill(away);
-    List<String> missed = missWrites(10);
-    cluster.boot(away);
-
-    assertHasAllOnceCurrent(missed);
-    assertTrue(hasSweptSince(away, begun));
-    assertEquals(0, cluster.totals().counted(JournalHistory.FETCHES));
-    assertTrue(replica(stays).machine().engine().get(EngineKeys.JOURNAL).isEmpty());
   }
 
   /** Also deletes a key that all replicas have. */

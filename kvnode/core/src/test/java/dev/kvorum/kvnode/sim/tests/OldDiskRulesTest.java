@@ -2,12 +2,9 @@ package dev.kvorum.kvnode.sim.tests;
 
 import static dev.kvorum.kvnode.sim.tests.Commands.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.log.AtomicFile;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.Consistency;
@@ -15,7 +12,6 @@ import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.clients.SimClient;
 import dev.kvorum.kvnode.sim.world.DiskImage;
 import dev.kvorum.kvnode.sim.world.SimNode;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -140,20 +136,6 @@ class OldDiskRulesTest {
     }
   }
 
-  /** Otherwise a node that went back to 0.6.0 for a while would lack what the others have seen. */
-  @Test
-  void rule3_noRunningTimeIsShownBeforeTheUpgradeIsFinished() throws IOException {
-    try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
-      cluster.raiseLevelTo(FeatureLevel.RUNNING_TIMES - 1);
-      cluster.restartWith(FeatureLevel.NEWEST);
-      cluster.pass(5_000);
-      assertFalse(identityOf(cluster.node(0)).contains("peerTimes"));
-      cluster.finishUpgradeTo(FeatureLevel.NEWEST);
-      cluster.pass(5_000);
-      assertTrue(identityOf(cluster.node(0)).contains("peerTimes"));
-    }
-  }
-
   private static Outcome.OfRead read(DirectedCluster cluster) {
     return cluster.ask(
         cluster.leader(),
@@ -163,9 +145,5 @@ class OldDiskRulesTest {
                 SimClient.bytes("k"),
                 Consistency.LINEARIZABLE,
                 until));
-  }
-
-  private static String identityOf(SimNode node) throws IOException {
-    return new AtomicFile(node.disk(), "node.json").read().orElseThrow();
   }
 }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.OperationPhase;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
@@ -283,33 +282,6 @@ class OutageRulesTest {
             .stream()
             .map(outage -> (outage.millis() + SLACK) / DAY)
             .toList());
-  }
-
-  @ParameterizedTest
-  @CsvSource({"-57, MEMORY", "-1, ROCKSDB", "1, LMDB", "273, LEVELDB"})
-  void ruleA26_shardsOfTheLastReleaseKeepTheirLivesAndMergeWhateverTheirTimesAre(
-      int years, EngineKind engine) {
-    cluster =
-        DirectedCluster.of(
-            new Scenario.Shape(3, 2, 3, engine), DirectedCluster.ROOMY, DirectedCluster.WAL);
-    cluster.raiseLevelTo(FeatureLevel.LOGGED_DATES - 1);
-    List<String> keys = cluster.shards().stream().map(this::keyOf).toList();
-    switchOff(years * YEAR);
-    put(keys.getFirst(), 10 * DAY);
-    switchOff(-years * YEAR);
-    put(keys.getLast(), 10 * DAY);
-    switchOff(20 * DAY);
-    cluster.pass(2_000);
-    cluster.reshard(1);
-    cluster.restartWith(FeatureLevel.NEWEST);
-    cluster.pass(3_000);
-    assertEquals(2, cluster.shards().size());
-
-    cluster.finishUpgradeTo(FeatureLevel.NEWEST);
-    untilMerged();
-    keys.forEach(key -> assertRemaining(key, 10 * DAY));
-    switchOff(DAY);
-    keys.forEach(key -> assertRemaining(key, 9 * DAY));
   }
 
   @ParameterizedTest

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.OperationPhase;
@@ -27,20 +26,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys with a TTL through merges and restarts of idle shards. */
-@ParameterizedClass
-@ValueSource(ints = {FeatureLevel.LOGGED_DATES - 1, FeatureLevel.NEWEST})
 class ShardTimeRulesTest {
   private static final long TTL_MILLIS = 60_000;
   private static final long HOUR_MILLIS = 3_600_000;
-
-  @Parameter int level;
 
   private DirectedCluster cluster;
   private long receiver;
@@ -53,7 +45,7 @@ class ShardTimeRulesTest {
             new Scenario.Shape(3, 2, 3, EngineKind.MEMORY),
             DirectedCluster.ROOMY,
             DirectedCluster.wal(SyncPolicy.ALWAYS));
-    cluster.raiseLevelTo(level);
+    cluster.raiseLevel();
     cluster.pass(1_500); // until the nodes know how much room the others have
     receiver = cluster.shards().getFirst().id();
     donor = cluster.shards().getLast().id();
@@ -76,7 +68,7 @@ class ShardTimeRulesTest {
   }
 
   @Test
-  void ruleA9_aFrozenDonorThatHasJustGotAKeyIsNotMergedWithAShardAhead() {
+  void ruleA9_aFrozenDonorThatHasJustGotAKeyKeepsItsLifeInAShardAhead() {
     putAnHourAhead(receiver);
     put(donor, OptionalLong.empty());
     byte[] key = keyOf(donor);
@@ -85,18 +77,17 @@ class ShardTimeRulesTest {
     untilMerge(OperationPhase.FREEZING);
     cluster.offer(leader, donor, command(donor, OptionalLong.of(TTL_MILLIS)));
     cluster.pass(5_000);
-    assertEquals(shiftsDeadlines() ? 1 : 2, cluster.shards().size());
+    assertEquals(1, cluster.shards().size());
     assertRemaining(key, TTL_MILLIS / 2, TTL_MILLIS);
   }
 
   @Test
-  void ruleA9_anIdleReceiverLogsItsTimeBeforeTheMergeIsDecided() {
+  void ruleA9_aKeyKeepsItsLifeInAnIdleReceiver() {
     put(receiver, OptionalLong.empty());
     cluster.pass(5_000);
     byte[] key = put(donor, OptionalLong.of(TTL_MILLIS));
     cluster.reshard(1);
-    untilMerge(OperationPhase.ABSORBING);
-    assertTrue(shiftsDeadlines() || loggedMillis(donor) - loggedMillis(receiver) <= 200);
+
     untilMerged();
     assertRemaining(key, TTL_MILLIS / 2, TTL_MILLIS);
   }
@@ -198,10 +189,6 @@ class ShardTimeRulesTest {
     assertEquals(before, loggedMillis(donor));
     cluster.boot(leader);
     return heir;
-  }
-
-  private boolean shiftsDeadlines() {
-    return level >= FeatureLevel.LOGGED_DATES;
   }
 
   private Command deletionOfNothing() {

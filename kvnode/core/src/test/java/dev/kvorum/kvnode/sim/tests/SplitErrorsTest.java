@@ -12,7 +12,6 @@ import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.transfer.OrphanedKeySweeper;
 import dev.kvorum.kvnode.log.Dependency;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.ShardLoss;
@@ -179,7 +178,7 @@ class SplitErrorsTest {
   @CsvSource({"false, false", "false, true", "true, false", "true, true"})
   void aSplitThatTheLastReleaseHasBegunLosesNothing(boolean failsParent, boolean failsChild)
       throws IOException {
-    begin(new SplittingCluster(3, EngineKind.ROCKSDB, FeatureLevel.DEPENDENCIES - 1));
+    begin(new SplittingCluster(3, EngineKind.ROCKSDB));
     List<SimNode> two = splitWithoutOneNode();
     two.forEach(cluster::kill);
     for (SimNode node : two) {

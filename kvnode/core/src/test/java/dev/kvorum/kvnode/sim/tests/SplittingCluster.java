@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.transfer.TransferringEngine;
 import dev.kvorum.kvnode.log.Dependency;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
@@ -41,13 +40,10 @@ final class SplittingCluster implements AutoCloseable {
   final long child;
 
   SplittingCluster(int nodes, EngineKind engine) {
-    this(nodes, engine, FeatureLevel.NEWEST);
-  }
 
-  SplittingCluster(int nodes, EngineKind engine, int level) {
     var shape = new Scenario.Shape(nodes, 1, nodes, engine);
     cluster = DirectedCluster.of(shape, LIMITS, DirectedCluster.WAL);
-    cluster.raiseLevelTo(level);
+    cluster.raiseLevel();
     KEYS.forEach(
         key -> assertInstanceOf(Outcome.Created.class, cluster.write(put(key, "value of " + key))));
     parent = cluster.shard();

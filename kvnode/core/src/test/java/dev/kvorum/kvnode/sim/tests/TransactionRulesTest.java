@@ -78,13 +78,6 @@ class TransactionRulesTest {
     cluster.close();
   }
 
-  @Test
-  void belowItsLevelItIsRefusedAndLocksNothing() {
-    cluster.leader();
-    assertEquals(new Outcome.FeatureNotEnabled(), cluster.write(putAll("x")));
-    assertEquals(Set.of(), attempts());
-  }
-
   @ParameterizedTest
   @ValueSource(ints = {3, 6, 2})
   void ruleT3_aCoordinatorThatDiesAtAnyPointLeavesAllOrNothing(int shards) {

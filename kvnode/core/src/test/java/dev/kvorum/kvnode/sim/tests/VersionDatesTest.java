@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.leaderless.Version;
 import dev.kvorum.kvnode.log.ChecksummedJson.ChecksumStatus;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.MetaFile;
 import dev.kvorum.kvnode.shard.machine.Consistency;
@@ -62,7 +61,7 @@ class VersionDatesTest {
   @ParameterizedTest
   @MethodSource("errors")
   void theDateOfAMinorityGetsIntoNoVersion(long error) {
-    begin(FeatureLevel.NEWEST);
+    begin();
     wrong.clock().jump(error);
     cluster.pass(error > 0 ? 2_500 : 1_000); // a step forward stops writes for two seconds
     assertAhead(0, writeToOne(wrong, "after the jump"));
@@ -107,7 +106,7 @@ class VersionDatesTest {
   @ParameterizedTest
   @MethodSource("errors")
   void theLaterWriteWinsAfterANodeThatWasCutOffHasWrittenUnderAWrongDate(long error) {
-    begin(FeatureLevel.NEWEST);
+    begin();
     long acknowledged = writeCutOff(error);
     cluster.rejoin(wrong);
     cluster.pass(7_000);
@@ -123,7 +122,7 @@ class VersionDatesTest {
 
   @Test
   void aDateThatIsCorrectedInAPartitionCountsAtOnce() {
-    begin(FeatureLevel.NEWEST);
+    begin();
     writeCutOff(-DAY);
     cluster.pass(2_500); // a step forward stops writes for two seconds
     assertAhead(0, writeToOne(wrong, "v"));
@@ -131,7 +130,7 @@ class VersionDatesTest {
 
   @Test
   void whereVersionsAreAheadANodeThatWasDownHasTheTimeOfTheOthersWithoutThem() throws IOException {
-    begin(FeatureLevel.NEWEST);
+    begin();
     restartWithStoredTime(cluster.node(0), YEAR);
     cluster.pass(3_000);
     cluster.kill(wrong);
@@ -149,21 +148,8 @@ class VersionDatesTest {
   }
 
   @Test
-  void belowTheLevelNodesShareTheirTimeAndKeepTheReleasedFile() throws IOException {
-    begin(FeatureLevel.DATED_VERSIONS - 1);
-    restartWithStoredTime(cluster.node(0), YEAR);
-    cluster.pass(3_000);
-    cluster.isolate(wrong);
-
-    long version = writeToOne(wrong, "v");
-
-    assertAhead(YEAR, version);
-    assertTrue(limitFile(wrong).read().orElseThrow().below() > Version.timeOf(version));
-  }
-
-  @Test
   void aStoredTimeBeyondTheRangeIsResetAndNoKeyGoesBack() throws IOException {
-    begin(FeatureLevel.NEWEST);
+    begin();
     restartWithStoredTime(wrong, YEAR);
     long acknowledged = write(wrong, put("k", "v"));
     cluster.nodes().forEach(cluster::kill);
@@ -178,7 +164,7 @@ class VersionDatesTest {
 
   @Test
   void nodesThatNeverAgreeOnADateWriteInOrder() {
-    begin(FeatureLevel.NEWEST);
+    begin();
     cluster.nodes().forEach(node -> node.clock().jump(5_000L * (node.ordinal() - 1)));
     cluster.nodes().forEach(cluster::kill);
     cluster.pass(60_000);
@@ -197,7 +183,7 @@ class VersionDatesTest {
   @ParameterizedTest
   @MethodSource("errors")
   void rulesL9AndL10_aPurgeUnderWrongDatesKeepsWritesAndBringsNoValueBack(long error) {
-    begin(FeatureLevel.NEWEST);
+    begin();
     write(wrong, put("deleted", "v"));
     writeCutOff(error);
     cluster.others(wrong).forEach(node -> node.clock().jump(error / 2));
@@ -217,8 +203,8 @@ class VersionDatesTest {
     }
   }
 
-  private void begin(int level) {
-    cluster.raiseLevelTo(level);
+  private void begin() {
+    cluster.raiseLevel();
     cluster.createKeyspace(CARTS, 1, KeyspaceMode.LEADERLESS, _ -> true);
     cluster.until("it serves", () -> cluster.isServing(CARTS));
     cluster.pass(2_000);

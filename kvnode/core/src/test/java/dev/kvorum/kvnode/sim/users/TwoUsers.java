@@ -5,7 +5,6 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
 import dev.kvorum.client.admin.AdminLevel;
 import dev.kvorum.kvnode.heap.HeapBudget;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.UserCommand;
@@ -77,9 +76,7 @@ public final class TwoUsers {
   }
 
   private void setUp(SimNode node, ClusterState map) {
-    if (map.level() < FeatureLevel.USERS) {
-      return;
-    }
+
     long revision = map.access().revision();
     missingUser(map)
         .map(name -> new UserCommand.PutUser(revision, name, List.of(), AdminLevel.NONE))

@@ -14,8 +14,17 @@ public record DiskImage(long node, long takenAt, SimDisk files, EngineFiles engi
 
   /** With the saved map of an earlier or a later image of the same node. */
   public DiskImage withMapOf(DiskImage other) {
+    return withFilesOf(other, "map.");
+  }
+
+  /** With the boot counter and the running times of another image of the same node. */
+  public DiskImage withIdentityOf(DiskImage other) {
+    return withFilesOf(other, "node.json");
+  }
+
+  private DiskImage withFilesOf(DiskImage other, String prefix) {
     SimDisk mixed = files.copy(node);
-    mixed.takeFiles(other.files, path -> path.startsWith("map."));
+    mixed.takeFiles(other.files, path -> path.startsWith(prefix));
     return new DiskImage(node, takenAt, mixed, engines);
   }
 

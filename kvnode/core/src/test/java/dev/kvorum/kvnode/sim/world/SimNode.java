@@ -457,7 +457,7 @@ public final class SimNode {
       DiskSpaceMonitor.releaseIfFull(disk);
       NodeIdentityStore home = NodeIdentityStore.open(disk, disk.machineBoot(), random::nextLong);
       if (home.identity().level() > level) {
-        state = State.REFUSED; // as 0.1.0 refuses the format of the file
+        state = State.REFUSED; // as the release before refuses the file
         return;
       }
       DiskMembership diskMembership = DiskMembership.of(disk, home, record, level);

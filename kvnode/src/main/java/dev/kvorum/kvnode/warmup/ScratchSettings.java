@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Set;
 
 /**
  * The settings of scratch nodes. They have the TLS and the access mode of the real node: that code
@@ -77,7 +76,7 @@ record ScratchSettings(NodeConfig real) {
         1,
         MIB,
         MIB,
-        new SettingSources(Map.of(), Set.of()));
+        new SettingSources(Map.of()));
   }
 
   /**

@@ -5,7 +5,6 @@ import dev.kvorum.kvnode.control.bootstrap.BootstrapPlan;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.rocksdb.RocksDbOptions;
 import dev.kvorum.kvnode.kube.KubeCluster;
-import dev.kvorum.kvnode.log.DataFiles;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.peer.PeerAddress;
@@ -19,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,7 +26,6 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 
 /**
  * Reads a node's configuration: {@code kvorum.yaml}, then the environment, then flags. A name is
@@ -62,7 +59,7 @@ public final class ConfigReader {
           "lock-token");
 
   private final Map<String, Setting> given = new TreeMap<>();
-  private final SettingSources sources = new SettingSources(given, new LinkedHashSet<>());
+  private final SettingSources sources = new SettingSources(given);
   private final Map<String, String> environment;
 
   private ConfigReader(Map<String, String> environment) {
@@ -144,7 +141,7 @@ public final class ConfigReader {
         text("name").isEmpty() ? nameOf(data) : text("name"),
         data,
         text("cluster-file").isEmpty() ? Optional.empty() : Optional.of(path("cluster-file")),
-        joinAddresses(),
+        addresses("join"),
         form(),
         kubernetes(),
         ordinal(),
@@ -153,7 +150,7 @@ public final class ConfigReader {
         port("client-port"),
         port("admin-port"),
         port("peer-port"),
-        ignoringMistakeOfMember(this::advertise).orElse(""),
+        advertise(),
         sync(),
         duration("request-timeout"),
         duration("drain-timeout"),
@@ -253,34 +250,12 @@ public final class ConfigReader {
     return HostText.isWildcard(address.host()) ? "" : address.host();
   }
 
-  /** Members of earlier releases have run with a URL here, so that stays valid. */
-  private List<PeerAddress> joinAddresses() {
-    return list("join").stream()
-        .map(text -> text.replaceFirst("^https?://([^/]+)/?$", "$1"))
-        .flatMap(text -> ignoringMistakeOfMember(() -> address("join", text)).stream())
-        .toList();
-  }
-
   /** A host without a port gets the default peer port. */
-  private PeerAddress address(String name, String text) {
-    return HostText.address(text, Integer.parseInt(Settings.ALL.get("peer-port")))
-        .orElseThrow(() -> wrong(name, ADDRESSES));
-  }
-
-  /**
-   * Earlier releases accepted malformed addresses, and a member of a cluster could run with them.
-   * Such a node gets a warning, so that an upgrade doesn't stop it.
-   */
-  private <T> Optional<T> ignoringMistakeOfMember(Supplier<T> read) {
-    try {
-      return Optional.of(read.get());
-    } catch (ConfigException mistake) {
-      if (!DataFiles.haveCluster(path("data"))) {
-        throw mistake;
-      }
-      sources.ignored().add(mistake.getMessage() + ". The node runs without the malformed address");
-      return Optional.empty();
-    }
+  private List<PeerAddress> addresses(String name) {
+    int port = Integer.parseInt(Settings.ALL.get("peer-port"));
+    return list(name).stream()
+        .map(text -> HostText.address(text, port).orElseThrow(() -> wrong(name, ADDRESSES)))
+        .toList();
   }
 
   /**
@@ -288,7 +263,7 @@ public final class ConfigReader {
    * does.
    */
   private Optional<BootstrapPlan> form() {
-    List<PeerAddress> nodes = list("form").stream().map(text -> address("form", text)).toList();
+    List<PeerAddress> nodes = addresses("form");
     if (given.containsKey("form") && nodes.isEmpty()) {
       throw wrong("form", ADDRESSES);
     }

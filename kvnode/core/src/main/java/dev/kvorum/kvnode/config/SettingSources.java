@@ -3,16 +3,11 @@ package dev.kvorum.kvnode.config;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The text of each setting as the user has written it, and where that was.
- *
- * @param ignored a message for each mistake that the node runs with
- */
-public record SettingSources(Map<String, Setting> given, Set<String> ignored) {
+/** The text of each setting as the user has written it, and where that was. */
+public record SettingSources(Map<String, Setting> given) {
 
   /** The default, if the user has not set it. */
   String text(String name) {

@@ -29,14 +29,13 @@ public final class SettingWarnings {
   }
 
   List<String> lines() {
-    Stream<String> doubts =
-        Stream.of(
-                loopbackHost(),
-                unreachableAdvertise(),
-                smallMemory("block-cache", config.blockCacheBytes()),
-                smallMemory("write-buffers", config.writeBufferBytes()))
-            .flatMap(Optional::stream);
-    return Stream.concat(config.sources().ignored().stream(), doubts).toList();
+    return Stream.of(
+            loopbackHost(),
+            unreachableAdvertise(),
+            smallMemory("block-cache", config.blockCacheBytes()),
+            smallMemory("write-buffers", config.writeBufferBytes()))
+        .flatMap(Optional::stream)
+        .toList();
   }
 
   private Optional<String> loopbackHost() {

@@ -3,8 +3,6 @@ package dev.kvorum.kvnode.log;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.disk.EngineFileNames;
 import dev.kvorum.kvnode.engine.disk.OwnFiles;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -71,9 +69,4 @@ public final class DataFiles {
       STATE.and(DiskSpaceMonitor.RESERVE).andFolders("warm-up", WARM_UP);
 
   private DataFiles() {}
-
-  /** Whether the node of a data directory has formed or joined a cluster. */
-  public static boolean haveCluster(Path folder) {
-    return Files.exists(folder.resolve(CLUSTER_MAP));
-  }
 }

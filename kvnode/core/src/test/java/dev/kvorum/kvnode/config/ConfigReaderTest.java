@@ -109,9 +109,6 @@ class ConfigReaderTest {
     var two = Map.of("form", "a,b", "form-engine", "lmdb");
     assertEquals(1, ConfigReader.read(two, Map.of()).form().orElseThrow().replicationFactor());
     assertEquals(Optional.empty(), ConfigReader.read(Map.of(), Map.of()).form());
-    assertEquals(
-        ConfigReader.read(Map.of("join", "a:7081"), Map.of()).join(),
-        ConfigReader.read(Map.of("join", "http://a:7081/"), Map.of()).join());
     assertSays(Map.of("form", "a,b", "join", "c"), Map.of(), "leave 'form' or 'join' out");
     for (String wrong : List.of("", "a:7080 b:7080", "http://a:7080", "a;b:1")) {
       assertSays(Map.of("form", wrong), Map.of(), "is not a list of addresses");
@@ -238,6 +235,8 @@ class ConfigReaderTest {
         "request-timeout | 0s | a duration above zero",
         "drain-timeout | 25h | up to a day",
         "idle-timeout | 60 | a duration above zero",
+        "join | http://a:7081/ | a list of addresses of peers, as 10.0.0.1,",
+        "advertise | http://db1:7080 | one name or IP address",
         "allowed-hosts | http://a | a list of host names without ports",
         "allowed-hosts | a:8080 | a list of host names without ports",
         "allowed-origins | app.example | a list of origins",

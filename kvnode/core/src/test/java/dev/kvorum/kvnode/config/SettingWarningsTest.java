@@ -1,18 +1,12 @@
 package dev.kvorum.kvnode.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -46,27 +40,6 @@ class SettingWarningsTest {
     var warnings =
         new SettingWarnings(ConfigReader.read(named, Map.of()), SettingWarningsTest::resolve);
     assertEquals(subject, String.join("\n", warnings.lines()).replaceAll(" is .*", ""));
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "advertise, 10.0.0.4:9000, ''",
-    "advertise, http://db1:7080, ''",
-    "advertise, 'db1,db2', ''",
-    "join, tcp://db1:7080, ''",
-    "join, 'db 1:7080,db2', db2:7080"
-  })
-  void aMemberRunsWithoutAnAddressThatANewNodeRefuses(
-      String name, String value, String remaining, @TempDir Path data) throws IOException {
-    Map<String, String> flags = Map.of("data", data.toString(), "host", "::", name, value);
-    var refusal = assertThrows(ConfigException.class, () -> ConfigReader.read(flags, Map.of()));
-    Files.createFile(data.resolve("map.json"));
-    NodeConfig config = ConfigReader.read(flags, Map.of());
-    assertEquals("", config.advertise());
-    assertEquals("[" + remaining + "]", config.join().toString());
-    assertEquals(
-        List.of(refusal.getMessage() + ". The node runs without the malformed address"),
-        new SettingWarnings(config, SettingWarningsTest::resolve).lines());
   }
 
   private static Optional<InetAddress> resolve(String host) {

@@ -164,7 +164,7 @@ class S3EnvironmentTest {
   @CsvSource({
     "https, HTTPS_PROXY, '', true",
     "https, https_proxy, .svc, true",
-    "https, HTTP_PROXY, '', true",
+    "https, HTTP_PROXY, 127.0.0.1, false",
     "https, HTTPS_PROXY, 127.0.0.0/8, false",
     "http, HTTP_PROXY, '', true",
     "http, HTTPS_PROXY, '', false",
@@ -197,29 +197,22 @@ class S3EnvironmentTest {
   void aWrongProxyPasswordFailsAtOnceAndIsNotShown(String scheme) throws Exception {
     start(scheme);
     try (var proxy = new MockForwardProxy(store.port(), "Basic other")) {
-      environment.put("HTTP_PROXY", "http://me:mistyped@" + proxy.address());
+      environment.put(scheme + "_proxy", "http://me:mistyped@" + proxy.address());
       String message = list(3);
-      assertContains(message, proxy.address() + " of HTTP_PROXY answers 407", NO_RETRY);
+      assertContains(message, proxy.address() + " of " + scheme + "_proxy answers 407", NO_RETRY);
       assertContains(message, "add 127.0.0.1 to NO_PROXY");
       assertFalse(message.contains("mistyped"), message);
       assertTrue(proxy.heads.size() <= 2, proxy.heads.toString());
     }
   }
 
-  /** 0.2.0 ignores the scheme of a proxy, and setups rely on that. */
-  @ParameterizedTest
-  @CsvSource({"https, true", "http, false"})
-  void aProxyThatAsksForTlsIsUsedWithAWarning(String scheme, boolean warns) throws Exception {
+  @Test
+  void aLoneHttpProxyIsRefusedForAnHttpsStore() throws Exception {
     start("https");
-    try (var proxy = new MockForwardProxy(store.port(), "")) {
-      environment.put("HTTP_PROXY", scheme + "://" + proxy.address());
-      String said = listInNewJvm(0);
-      assertEquals(warns, said.contains("of HTTP_PROXY is reached without TLS"), said);
-      assertFalse(proxy.heads.isEmpty());
-    }
+    environment.put("HTTP_PROXY", "http://127.0.0.1:" + store.port());
+    assertContains(list(3), "set HTTPS_PROXY", "add 127.0.0.1 to NO_PROXY");
   }
 
-  /** 0.2.0 ignored this variable and reached the store directly. */
   @Test
   void anUnsupportedProxyIsReportedWithTheWayAroundIt() throws Exception {
     start("https");

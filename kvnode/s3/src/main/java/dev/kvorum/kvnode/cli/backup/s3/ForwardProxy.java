@@ -20,32 +20,37 @@ import org.jspecify.annotations.Nullable;
  * and sends a proxy's password through the tunnel to the store.
  *
  * @param user empty for a proxy without a password
- * @param asksForTls whether its URL begins with {@code https://}; it is reached without TLS anyway
  */
-record ForwardProxy(
-    String variable, String host, int port, String user, String password, boolean asksForTls) {
+record ForwardProxy(String variable, String host, int port, String user, String password) {
 
   private static final Pattern URL =
       Pattern.compile(
-          "(?i:http(?<tls>s)?://)?(?:(?<user>[^:/]*)(?::(?!//)(?<password>.*))?@)?"
+          "(?i:http://)?(?:(?<user>[^:/]*)(?::(?!//)(?<password>.*))?@)?"
               + "(?<host>[\\w.-]+|\\[[\\p{XDigit}:.]+])(?::(?<port>\\d{1,5}))?/?");
   private static final int PORT_MAX = 65_535;
 
   /**
-   * @throws IllegalArgumentException if the variable that applies is no URL of a proxy
+   * @throws IllegalArgumentException if the variable that applies is no URL of a plain proxy, or if
+   *     an HTTPS store has only {@code HTTP_PROXY}
    */
   static Optional<ForwardProxy> of(URI target, S3Variables variables) {
     if (new NoProxyList(variables.first("no_proxy", "NO_PROXY").orElse("")).contains(target)) {
       return Optional.empty();
     }
-    // 0.2.0 uses HTTP_PROXY for https://, too, and setups rely on that.
     List<String> names =
         target.getScheme().equals("https")
-            ? List.of("https_proxy", "HTTPS_PROXY", "http_proxy", "HTTP_PROXY")
+            ? List.of("https_proxy", "HTTPS_PROXY")
             : List.of("http_proxy", "HTTP_PROXY");
-    return names.stream()
-        .flatMap(name -> variables.first(name).map(url -> parse(name, url, target)).stream())
-        .findFirst();
+    Optional<ForwardProxy> proxy =
+        names.stream()
+            .flatMap(name -> variables.first(name).map(url -> parse(name, url, target)).stream())
+            .findFirst();
+    if (proxy.isEmpty() && variables.first("http_proxy", "HTTP_PROXY").isPresent()) {
+      throw new IllegalArgumentException(
+          "HTTP_PROXY does not apply to https://: to use the proxy, set HTTPS_PROXY to its URL"
+              + bypassAdvice(target));
+    }
+    return proxy;
   }
 
   /** Ends the message of a failure that a proxy may have caused. */
@@ -70,8 +75,7 @@ record ForwardProxy(
         parts.group("host"),
         port,
         decode(parts.group("user")),
-        decode(parts.group("password")),
-        parts.group("tls") != null);
+        decode(parts.group("password")));
   }
 
   /** A plus sign, and a percent sign that begins no escape, stand for themselves. */

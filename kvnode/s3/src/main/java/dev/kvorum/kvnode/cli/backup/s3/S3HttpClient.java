@@ -125,10 +125,6 @@ final class S3HttpClient implements SdkHttpClient {
         ProxyConfiguration.builder().useEnvironmentVariablesValues(false);
     if (route.proxy().isPresent()) {
       ForwardProxy proxy = route.proxy().get();
-      if (proxy.asksForTls()) { // no refusal: such a URL of a plain proxy works in 0.2.0
-        System.err.println(
-            "kv: " + proxy + " is reached without TLS, although its URL has https://");
-      }
       options.endpoint(proxy.url());
       if (route.scheme().equals("http")) { // the JDK can't repeat a PUT after a challenge
         options.username(proxy.user()).password(proxy.password());

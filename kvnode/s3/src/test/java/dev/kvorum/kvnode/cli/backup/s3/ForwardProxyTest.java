@@ -39,12 +39,18 @@ class ForwardProxyTest {
   })
   void theUsualFormsAreRead(String url, int port, String user, String password) {
     assertEquals(
-        Optional.of(new ForwardProxy("HTTPS_PROXY", "proxy", port, user, password, false)),
-        proxy(url));
+        Optional.of(new ForwardProxy("HTTPS_PROXY", "proxy", port, user, password)), proxy(url));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"socks5://me:secret@proxy:1", "http://proxy:70000", "a b"})
+  @ValueSource(
+      strings = {
+        "socks5://me:secret@proxy:1",
+        "https://proxy:1",
+        "https://me:secret@proxy",
+        "http://proxy:70000",
+        "a b"
+      })
   void anotherFormIsRefusedWithoutShowingIt(String url) {
     assertEquals(
         "HTTPS_PROXY is not http://host:port or http://user:password@host:port; to connect directly, add s3.test to NO_PROXY",

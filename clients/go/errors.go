@@ -121,7 +121,7 @@ func (e *Error) isTransient() bool {
 
 func (e *Error) mayBeDueToWriter() bool {
 	switch e.Type {
-	case "needs-raft", "bad-parameter", "not-available", "idempotency-table-full":
+	case "needs-raft", "bad-parameter", "idempotency-table-full":
 		return true
 	}
 	return false

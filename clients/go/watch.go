@@ -118,9 +118,5 @@ func (k *Keyspace) follow(ctx context.Context, options WatchOptions, at *positio
 
 // mustListAgain reports whether a new list of all keys is the remedy for a failure.
 func mustListAgain(options WatchOptions, at *position, failure *Error) bool {
-	if errors.Is(failure, ErrHistoryGone) {
-		return at.isInList || options.From == FromStart && !options.AllChanges
-	}
-	// A node that can't resume a list rejects the list's cursor.
-	return failure.Type == "bad-cursor" && at.isInList && at.cursor != FromStart
+	return errors.Is(failure, ErrHistoryGone) && (at.isInList || options.From == FromStart && !options.AllChanges)
 }

@@ -29,7 +29,7 @@ func TestTheCursorOfAListStaysInTheClientAndANewListIsLogged(t *testing.T) {
 	defer slog.SetDefault(slog.Default())
 	slog.SetDefault(slog.New(slog.NewTextHandler(&log, nil)))
 	page := answer("page of a list")
-	node := startNode(t, page, answer("400 bad-cursor"), page, answer("whole list"))
+	node := startNode(t, page, answer("410 history-gone"), page, answer("whole list"))
 	for event, err := range must(node.keyspace(t).Watch(t.Context(), kvorum.WatchOptions{From: kvorum.FromStart, Cursors: true})) {
 		if must(event, err).Type == kvorum.EventCursor {
 			equal(t, event.Cursor, "c1")

@@ -138,7 +138,7 @@ def test_an_operation_that_no_node_would_take_fails_alone(bad, start_node, conne
 
 
 def test_a_list_that_begins_again_is_logged_and_its_cursors_stay_hidden(start_node, connect, caplog):
-    node = start_node(*map(answer, ["page of a list", "400 bad-cursor", "whole list"]))
+    node = start_node(*map(answer, ["page of a list", "410 history-gone", "whole list"]))
     with connect(node.config).watch(since="start", cursors=True) as events:
         seen = [event.cursor or event.type for event in itertools.islice(events, 6)]
     assert seen == ["start", "put", "start", "put", "listed", "c1"]

@@ -63,7 +63,7 @@ class Failure(Exception):
         return self.type == "in-transaction"
 
     def may_be_due_to_writer(self) -> bool:
-        return self.type in ("needs-raft", "bad-parameter", "not-available", "idempotency-table-full")
+        return self.type in ("needs-raft", "bad-parameter", "idempotency-table-full")
 
     def may_be_due_to_one_line(self) -> bool:
         return self.type == "bad-body" or self.status in (413, 414)

@@ -94,7 +94,7 @@ class AsyncWatch:
         self._disconnect()
         if not (stream or self._is_entered) or not self._recovers(failure):
             raise failure.error()
-        if not stream and failure.type not in ("history-gone", "bad-cursor"):
+        if not stream and failure.type != "history-gone":
             log.warning("no node serves a watch; the client keeps trying: %s", failure)
         elif stream and time.monotonic() - stream.opened_at > 1:
             self._backoff = Backoff()
@@ -105,9 +105,7 @@ class AsyncWatch:
 
     def _recovers(self, failure: Failure) -> bool:
         is_listing = self._cursor == "start"
-        has_missed_changes = failure.type == "history-gone" and (is_listing or self._lists_after_missed_changes)
-        cannot_continue_list = failure.type == "bad-cursor" and is_listing and self._list_cursor
-        if has_missed_changes or cannot_continue_list:
+        if failure.type == "history-gone" and (is_listing or self._lists_after_missed_changes):
             self._cursor, self._list_cursor = "start", ""
             return True
         if failure.type == "unauthenticated":

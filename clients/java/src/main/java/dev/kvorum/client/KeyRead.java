@@ -40,17 +40,6 @@ record KeyRead(Optional<Entry> entry, Reply reply, boolean clusterKeepsTtls, lon
     return write.with(unchanged().withDeadline(reply.deadline()), only(timeLeft()));
   }
 
-  /**
-   * Whether the cluster may have feature level 1, which has no TTLs and refuses even {@code
-   * ttl=none}. A read of a permanent key looks the same up to level 4.
-   */
-  boolean mayBeOfLevel1() {
-    return entry.isPresent()
-        && !clusterKeepsTtls
-        && reply.ttl().isEmpty()
-        && reply.deadline().isEmpty();
-  }
-
   private Option timeLeft() {
     long passedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - endNanos);
     return reply

@@ -77,7 +77,7 @@ public final class Option {
   /**
    * For an add, in place of {@link #ttl}: the key expires after this time, unless it has a TTL
    * already. That holds for an existing key too, and outside an atomic batch even if the result is
-   * out of range. So the window of a rate limit always ends. Nodes before 0.4.0 refuse the call.
+   * out of range. So the window of a rate limit always ends.
    */
   public static Option ttlIfNone(Duration ttl) {
     return new Option(Kind.TTL_IF_NONE, millis(ttl) + "ms", millis(ttl));
@@ -162,7 +162,7 @@ public final class Option {
   }
 
   /**
-   * For a call on one key: nodes say where its time went. Nodes before 0.3.0 refuse the call.
+   * For a call on one key: nodes say where its time went.
    *
    * @param listener gets each request of the call when it has ended, on the thread that has sent
    *     it. Exceptions are logged

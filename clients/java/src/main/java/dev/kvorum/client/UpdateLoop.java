@@ -72,7 +72,7 @@ final class UpdateLoop {
     do {
       KeyRead read = read(get, deadlineNanos);
       Operation put = Operation.put(get.key(), next.apply(read.entry()), always(), options);
-      written = writeIfUnchanged(read, put, deadlineNanos);
+      written = write(read.ifUnchanged(put), deadlineNanos);
       if (written.isSuccess()) {
         return Entry.of(put.key(), put.value(), written.newVersion());
       }
@@ -92,19 +92,6 @@ final class UpdateLoop {
       clusterKeepsTtls = true;
     }
     return new KeyRead(old, reply, isKnown || reply.clusterKeepsTtls(), System.nanoTime());
-  }
-
-  private Reply writeIfUnchanged(KeyRead read, Operation put, long deadlineNanos) {
-    try {
-      return write(read.ifUnchanged(put), deadlineNanos);
-    } catch (NotDoneException refusal) {
-      // A node of 0.1.0 doesn't know the parameter ttl, and a newer node waits for level 2.
-      boolean refusesTtls = refusal.is("bad-parameter") || refusal.is("not-available");
-      if (!refusesTtls || !read.mayBeOfLevel1() || put.options().setsTtl()) {
-        throw refusal;
-      }
-      return write(put.with(read.unchanged(), CallOptions.NONE), deadlineNanos);
-    }
   }
 
   /**

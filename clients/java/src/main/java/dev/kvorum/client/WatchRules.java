@@ -26,7 +26,7 @@ final class WatchRules {
   enum Position {
     /** In a list, before any list cursor. */
     START_OF_LIST,
-    /** In a list, behind a list cursor. Nodes before 0.6.0 can't read such a cursor. */
+    /** In a list, behind a list cursor. */
     WITHIN_LIST,
     CHANGES
   }
@@ -44,8 +44,7 @@ final class WatchRules {
     }
     String type = answer.get().type();
     int status = answer.get().status();
-    if ((position != Position.CHANGES && type.equals("history-gone"))
-        || (position == Position.WITHIN_LIST && type.equals("bad-cursor"))) {
+    if (position != Position.CHANGES && type.equals("history-gone")) {
       return Step.LIST_AGAIN;
     }
     if (type.equals("history-gone") || (status == WatchStream.GONE && type.equals("history-off"))) {

@@ -12,8 +12,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@link Keyspace#update} keeps a key's TTL at each feature level. */
 class KeptTtlTest {
@@ -97,30 +95,6 @@ class KeptTtlTest {
           {"op":"put","key":"a","value":"new","ifMatch":"\\"3\\"","ttlMs":1}
           """,
           node.requests.get(1).body());
-    }
-  }
-
-  /** A node of 0.1.0 doesn't know the parameter, and a newer node waits for level 2. */
-  @ParameterizedTest
-  @CsvSource({"400, bad-parameter", "501, not-available"})
-  void atLevel1AnUpdateFallsBackToAPlainPut(int status, String type) throws IOException {
-    String refusal = problem(status, type); // the client first tries again without its writer
-    try (var node = new ScriptedNode(ok(3, "old"), refusal, refusal, ok(4, ""))) {
-      assertEquals("4", node.keyspace().update("a", old -> "new").version().toString());
-
-      assertEquals(List.of("", "none", "none", ""), node.parameters("ttl"));
-      assertEquals("\"3\"", node.requests.get(3).header("If-Match"));
-    }
-  }
-
-  @Test
-  void atLevel1ATtlThatTheCallerGivesIsNotDropped() throws IOException {
-    String refusal = problem(501, "not-available");
-    try (var node = new ScriptedNode(ok(3, "old"), refusal, refusal, ok(4, ""))) {
-      Keyspace shop = node.keyspace();
-      Option ttl = Option.ttl(Duration.ofSeconds(5));
-
-      assertThrows(NotDoneException.class, () -> shop.update("a", old -> "new", ttl));
     }
   }
 

@@ -31,7 +31,7 @@ public final class ScriptedNode implements AutoCloseable {
   public final List<Received> requests = new CopyOnWriteArrayList<>();
   public final List<Socket> connections = new CopyOnWriteArrayList<>();
 
-  /** The answer to questions about routes, which the script doesn't get. That of 0.2.0 at first. */
+  /** The answer to questions about routes, which the script doesn't get. At first a refusal. */
   public volatile String routes = problem(400, "bad-parameter");
 
   public volatile boolean closesAfterAnswer;

@@ -163,7 +163,7 @@ class WatchTest {
         new ScriptedNode(
             stream("id: l1\n" + put("a", "1")),
             stream("id: l2\n" + put("b", "1")),
-            problem(400, "bad-cursor"),
+            problem(410, "history-gone"),
             stream("id: l3\n" + put("a", "2")),
             FORBIDDEN)) {
       Keyspace shop = node.client().warnings(listener.all::add).build().keyspace("shop");

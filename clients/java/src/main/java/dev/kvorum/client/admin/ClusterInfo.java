@@ -11,10 +11,7 @@ import java.util.Optional;
  * @param conductorHeard false if the node can't reach the coordinator; what only that one knows is
  *     then missing
  * @param operations those that run
- * @param copies of data that take a while; none before feature level 5
- * @param topology empty from nodes before 0.3.0
- * @param survives empty from nodes before 0.3.0
- * @param comparison empty before feature level 3
+ * @param copies of data that take a while
  */
 public record ClusterInfo(
     String clusterId,
@@ -97,8 +94,8 @@ public record ClusterInfo(
   }
 
   /**
-   * A member of the cluster. The figures of its disk and {@code replicasMax} are empty before
-   * feature level 3.
+   * A member of the cluster. The figures of its disk and {@code replicasMax} are empty if the
+   * coordinator has no report of it.
    *
    * @param shouldNotLead the reason
    */

@@ -3,8 +3,7 @@ package dev.kvorum.client.admin;
 import java.util.Optional;
 
 /**
- * A keyspace: {@code GET /admin/keyspaces/NAME}, and the answer to most of its changes. Nodes of
- * 0.1.0 send only the first five members.
+ * A keyspace: {@code GET /admin/keyspaces/NAME}, and the answer to most of its changes.
  *
  * @param defaultTtl as {@code 30m}; {@code 0s} for none, like {@code history}
  * @param historyKeeps {@code keys}, {@code renewals} or {@code values}

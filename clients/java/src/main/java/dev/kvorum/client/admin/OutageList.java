@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param outages the oldest first
  * @param unknownShards the ids of shards whose leader has not answered; they may have outages too
- * @param lastCounted the last outage that has counted; empty below feature level 7
+ * @param lastCounted the last outage that has counted
  */
 public record OutageList(
     List<Outage> outages, List<String> unknownShards, Optional<Outage> lastCounted) {

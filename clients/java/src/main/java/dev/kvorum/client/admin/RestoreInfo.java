@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param phase {@code running}, also after it was killed; {@code completed}, which is final; or
  *     {@code failed}
- * @param backupAtMillis the moment of the newest point that it loads; 0 from nodes of 0.3.0
+ * @param backupAtMillis the moment of the newest point that it loads; 0 in a record of 0.3.0
  * @param failure why its last run has failed
  */
 public record RestoreInfo(

@@ -9,7 +9,7 @@ import java.util.Optional;
  * What one node knows of itself and of its shards: {@code GET /admin/status}.
  *
  * @param clusterId empty until the node belongs to a cluster
- * @param replicasMax how many replicas its heap holds; nodes before 0.3.0 don't say
+ * @param replicasMax how many replicas its heap holds
  */
 public record StatusInfo(
     Optional<String> clusterId,
@@ -59,7 +59,6 @@ public record StatusInfo(
   }
 
   /**
-   * @param sizeBytes 0 from nodes of 0.1.0
    * @param empty whether the disk has no data of any cluster
    */
   public record Storage(
@@ -171,7 +170,6 @@ public record StatusInfo(
     }
   }
 
-  /** Nodes of 0.1.0 send none of this. */
   public record Security(
       String tlsNodes,
       String tlsClients,

@@ -34,9 +34,8 @@ public enum AttemptEnd {
       case "idempotency-table-full" -> TABLE_FULL;
       default ->
           switch (status) {
-            case 501 -> WRITER_REJECTED;
             case 503 -> REFUSED;
-            case 507 -> REJECTED;
+            case 501, 507 -> REJECTED;
             default -> ofForeign(status);
           };
     };

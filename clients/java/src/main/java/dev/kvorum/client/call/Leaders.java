@@ -39,7 +39,7 @@ public final class Leaders {
     this.keyspace = keyspace;
   }
 
-  /** Counts a call. Returns nothing until a node has told the routes; one of 0.2.0 never does. */
+  /** Counts a call. Returns nothing until a node has told the routes. */
   public Optional<Route> routeOf(byte[] key) {
     if (calls.incrementAndGet() % CALLS_PER_REFRESH == 0
         && !hasRefresher.getAndSet(true)

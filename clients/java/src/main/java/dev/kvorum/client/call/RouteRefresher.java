@@ -35,9 +35,6 @@ final class RouteRefresher implements Runnable {
    */
   private static final long FAILOVER_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /** After a rejection while no routes are known, as by nodes of 0.2.0. */
-  private static final long REJECTED_NANOS = Duration.ofMinutes(1).toNanos();
-
   /** Connections that may be tried for each leader after a change; then one in a slow pace. */
   private static final int SEARCHES_PER_LEADER = 8;
 
@@ -144,11 +141,7 @@ final class RouteRefresher implements Runnable {
     Connection oldest = pool.borrowOldest(idle -> !silent.contains(idle.node));
     Connection connection =
         oldest != null && pool.isAlive(oldest, deadlineNanos) ? oldest : pool.open(deadlineNanos);
-    AttemptEnd end =
-        call.attemptOver(connection, question, answer -> learn(answer, connection)).end();
-    if (leaders.routes == null && end != AttemptEnd.LOST && end != AttemptEnd.REFUSED) {
-      refreshAtNanos = askedAtNanos + REJECTED_NANOS;
-    }
+    call.attemptOver(connection, question, answer -> learn(answer, connection));
   }
 
   /** Keeps a new connection only if it has reached a leader that was missed. */

@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * The success that nodes of all releases send to a kind of request. It relies only on what proxies
- * keep: they change the case of headers, the framing, the charset and the form of an ETag.
+ * The success that nodes send to a kind of request. It relies only on what proxies keep: they
+ * change the case of headers, the framing, the charset and the form of an ETag.
  */
 public record ExpectedAnswer(Kind kind, List<String> members) {
   public static final ExpectedAnswer VALUE = of(Kind.VALUE);

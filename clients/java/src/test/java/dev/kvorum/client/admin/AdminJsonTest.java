@@ -17,11 +17,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Compares the records with what nodes send: their golden files, and those of 0.1.0. */
+/** Compares the records with what nodes send: their golden files. */
 class AdminJsonTest {
 
   private static final Path GOLDEN = Path.of("../../kvnode/http/src/test/resources/http");
-  private static final Path GOLDEN_0_1_0 = Path.of("src/test/resources/admin/0.1.0");
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** By a pattern of the golden file's name. */
@@ -39,8 +38,7 @@ class AdminJsonTest {
 
   @Test
   void eachMemberOfAGoldenFileArrivesInItsComponent() throws Exception {
-    List<Path> files = new ArrayList<>(files(GOLDEN));
-    files.addAll(files(GOLDEN_0_1_0));
+    List<Path> files = files(GOLDEN);
     for (var type : TYPES.entrySet()) {
       String pattern = "(" + type.getKey() + ")\\.json";
       List<Path> samples = files.stream().filter(file -> name(file).matches(pattern)).toList();
@@ -96,21 +94,6 @@ class AdminJsonTest {
       assertFalse(empty.toString().contains("null"), empty.toString());
       assertEquals(empty, AdminJson.read(nulls, type));
     }
-  }
-
-  @Test
-  void whatANodeOfTheFirstReleaseLacksIsEmpty() throws IOException {
-    StatusInfo status = StatusInfo.of(JSON.readTree(GOLDEN_0_1_0.resolve("status.json").toFile()));
-    assertEquals(Optional.empty(), status.replicasMax());
-    assertEquals(Optional.empty(), status.security().certificateProblem());
-    assertEquals(Optional.empty(), status.shards().get(1).spareVoters());
-
-    ClusterInfo cluster =
-        read(Files.readString(GOLDEN_0_1_0.resolve("cluster.json")), ClusterInfo.class);
-    assertEquals(List.of(), cluster.leaderZones());
-    KeyspaceInfo keyspace = cluster.keyspace("default").orElseThrow();
-    assertEquals(List.of("0s", "0s"), List.of(keyspace.defaultTtl(), keyspace.history()));
-    assertEquals(Optional.empty(), keyspace.mode());
   }
 
   @Test

@@ -175,30 +175,6 @@ class ReleasedDataTest {
   }
 
   @Test
-  void aKeyspaceWithRenewalsIsRestoredBeforeTheUpgradeIsFinished() throws Exception {
-    unpack(Release.THIRD.data);
-    Files.move(folder.resolve("cluster"), folder.resolve("upgraded"));
-    start(folder.resolve("upgraded"));
-    kv("upgrade", "finish");
-    kv("keyspaces", "set", "default", "--history=1h", "--history-keeps=renewals");
-    String backups = folder.resolve("new-backups").toString();
-    kv("backup", "create", "--to", backups, "--keyspace=default");
-    List<String> rows = scan(0, "default");
-    stop();
-    nodes.clear();
-
-    unpack(Release.THIRD.data);
-    start(folder.resolve("cluster"));
-    ProcessCluster.await("the coordinator hears all nodes", this::areAllHeard);
-    Typed restore = Typed.with("KVORUM_ADMIN", "127.0.0.1:" + adminPort(0));
-    assertEquals(
-        0, restore.run("backup", "restore", "latest", "--in", backups, "--as=copy"), restore::err);
-    assertTrue(restore.err().contains("the history of copy will keep only keys"), restore.err());
-    assertEquals(rows, scan(0, "copy"));
-    assertEquals("keys", admin("keyspaces/copy").path("historyKeeps").asText());
-  }
-
-  @Test
   void theThirdReleaseKeepsItsCounterItsFactorAndItsRestoreRecord() throws Exception {
     unpack(Release.THIRD.data);
     start(folder.resolve("cluster"));

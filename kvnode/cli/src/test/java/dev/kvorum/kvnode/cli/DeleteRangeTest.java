@@ -83,11 +83,4 @@ class DeleteRangeTest {
     command.requests(4, "delete --prefix a --yes", PART, problem(403, "forbidden"));
     command.assertReports("At least 4 keys are deleted");
   }
-
-  @Test
-  void aNodeThatAsksForAKeyIsTooOld() throws IOException {
-    var command = new ScriptedCommand(folder);
-    command.requests(3, "delete --prefix a --yes", problem(400, "bad-key"));
-    command.assertReports("the cluster is too old");
-  }
 }

@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.cli;
 
 import static dev.kvorum.client.http.ScriptedServer.response;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -77,19 +76,6 @@ class ExplainVerbsTest {
     command.assertReports("answered 504");
     command.assertReports("total       3000.00 ms");
     command.assertReports("answered 200");
-  }
-
-  /** Such a node refuses before it does anything. */
-  @Test
-  void anOldNodeIsNamedAndGetsNoWriteWithoutTheParameter() throws IOException {
-    var command = new ScriptedCommand(folder);
-    String refusal = problem(501, "not-available", "The parameter explain is not available yet.");
-
-    List<String> requests = command.requests(3, "put a b --explain", refusal, refusal);
-
-    assertTrue(requests.stream().allMatch(line -> line.contains("explain")), requests::toString);
-    command.assertReports("--explain needs nodes of 0.3.0");
-    command.assertReports("Nothing was done");
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.cli;
 
-import static dev.kvorum.client.http.ScriptedServer.problem;
 import static dev.kvorum.client.http.ScriptedServer.response;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -118,17 +117,6 @@ class RestoreRequestsTest {
     assertEquals(
         LIST_ONLY,
         new ScriptedCommand(folder).requests(1, words, response(200, "{\"restores\":[]}")));
-  }
-
-  @ParameterizedTest
-  @CsvSource({"404, path-not-found", "501, not-available"})
-  void anOlderClusterRefusesANameThatIsTakenAsBefore(int status, String type) throws IOException {
-    var command = new ScriptedCommand(folder);
-    String keyspaces = "{\"keyspaces\":[{\"name\":\"default\",\"id\":\"0\",\"phase\":\"active\"}]}";
-
-    command.requests(3, "RESTORE", THREE_NODES, response(200, keyspaces), problem(status, type));
-
-    command.assertReports("the keyspace default exists already");
   }
 
   private static String completed(String backup, String keyspaces) {

@@ -15,7 +15,6 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -70,15 +69,13 @@ class StatusTest {
   }
 
   @Test
-  void anOldNodeHasNoWarningsAndAFailureLeavesThemUnknown() throws IOException {
-    for (int status : List.of(400, 404, 500)) {
-      try (FakeKvServer node = new FakeKvServer()) {
-        node.alwaysAnswer(200, document());
-        node.failures.put("/admin/overview", status);
-        Typed typed = Typed.with("KVORUM_ADMIN", node.url());
-        assertEquals(0, typed.run("status"));
-        assertEquals(status == 500, typed.out().contains("warnings are unknown"), typed.out());
-      }
+  void aFailureLeavesTheWarningsUnknown() throws IOException {
+    try (FakeKvServer node = new FakeKvServer()) {
+      node.alwaysAnswer(200, document());
+      node.failures.put("/admin/overview", 500);
+      Typed typed = Typed.with("KVORUM_ADMIN", node.url());
+      assertEquals(0, typed.run("status"));
+      assertTrue(typed.out().contains("warnings are unknown"), typed.out());
     }
   }
 

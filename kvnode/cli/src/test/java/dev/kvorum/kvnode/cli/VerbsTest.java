@@ -257,17 +257,6 @@ class VerbsTest {
     }
   }
 
-  @Test
-  void aNodeThatDoesNotKnowAParameterIsTooOld() {
-    store.alwaysAnswer(
-        400, ScriptedServer.problemJson("bad-parameter", "Wrong", "'x' is not known here."));
-    for (String command : List.of("add a", "scan --count", "scan --keys-only")) {
-      Typed typed = typed();
-      assertEquals(3, typed.run(command.split(" ")));
-      assertTrue(typed.err().contains("the cluster is too old"), typed.err());
-    }
-  }
-
   /** The long Retry-After ends the call. */
   @ParameterizedTest
   @CsvSource({

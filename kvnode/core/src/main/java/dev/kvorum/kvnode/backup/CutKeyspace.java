@@ -63,23 +63,18 @@ public record CutKeyspace(
   }
 
   public CutKeyspace named(String otherName) {
-    return with(otherName, replicationFactor, historyKeeps, shards);
-  }
-
-  public CutKeyspace withHistoryOfKeys() {
-    return with(name, replicationFactor, "keys", shards);
+    return with(otherName, replicationFactor, shards);
   }
 
   public CutKeyspace withReplicationFactor(int otherFactor) {
-    return with(name, otherFactor, historyKeeps, shards);
+    return with(name, otherFactor, shards);
   }
 
   public CutKeyspace with(List<CutShard> otherShards) {
-    return with(name, replicationFactor, historyKeeps, otherShards);
+    return with(name, replicationFactor, otherShards);
   }
 
-  private CutKeyspace with(
-      String otherName, int otherFactor, String otherHistoryKeeps, List<CutShard> otherShards) {
+  private CutKeyspace with(String otherName, int otherFactor, List<CutShard> otherShards) {
     return new CutKeyspace(
         otherName,
         id,
@@ -89,7 +84,7 @@ public record CutKeyspace(
         shardsWanted,
         defaultTtlMillis,
         historyMillis,
-        otherHistoryKeeps,
+        historyKeeps,
         quotaBytes,
         otherShards);
   }

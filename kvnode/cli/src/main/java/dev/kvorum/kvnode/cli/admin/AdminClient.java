@@ -10,7 +10,6 @@ import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.ProblemDetail;
-import dev.kvorum.kvnode.cli.shell.CallFailures;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.ProgressPoller;
@@ -181,14 +180,6 @@ public final class AdminClient {
   private static CommandFailedException refused(
       AdminRequest<?> request, Failure.Answered answered) {
     ProblemDetail problem = answered.detail();
-    // A plain port that needs TLS sends this problem too, with another detail.
-    if (problem.is("path-not-found")
-        && List.of(
-                AdminRoutes.TOP, AdminRoutes.SET_LIMITS, AdminRoutes.OUTAGES, AdminRoutes.SURVIVORS)
-            .contains(request.route())
-        && problem.detail().contains("admin-api.md")) {
-      return CallFailures.tooOld();
-    }
     if (problem.isFailedCondition() || problem.type().matches("(keyspace|user|token)-not-found")) {
       SilentNodes.refuseIfAny(
           problem, AdminAnswer.read(answered.body(), AccessChange.class).value());

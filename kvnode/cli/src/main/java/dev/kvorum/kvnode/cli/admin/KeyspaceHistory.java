@@ -44,7 +44,7 @@ public record KeyspaceHistory(Duration length, String keeps) {
                     .formatted(holder.name(), kept.describe(), of(saved).describe()));
   }
 
-  /** Nodes of earlier releases refuse the member, and the engine memory keeps no values. */
+  /** Empty for the default. The engine memory keeps no values. */
   public Optional<String> keepsSetting(String engine) {
     return Optional.of(engine.equalsIgnoreCase("memory") ? "renewals" : keeps)
         .filter(_ -> keepsRenewals());

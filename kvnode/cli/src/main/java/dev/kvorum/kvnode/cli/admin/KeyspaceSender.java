@@ -64,7 +64,7 @@ record KeyspaceSender(AdminClient client, CommandEnvironment commandEnvironment)
     return poller.until(_ -> onceSettled(first, poller));
   }
 
-  /** A hint if a change waits for lost shards. Nodes before 0.5.0 can't tell. */
+  /** A hint if a change waits for lost shards. The command goes on without it if no node tells. */
   private Optional<String> awaitedLoss(KeyspaceInfo keyspace) {
     if (!Set.of("changing", "closing").contains(keyspace.phase())) {
       return Optional.empty();

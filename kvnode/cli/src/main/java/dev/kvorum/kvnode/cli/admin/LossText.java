@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * Describes lost shards for people. Pure.
  *
- * @param survivors empty if the cluster can't go on from any
+ * @param survivors empty if they are unknown
  */
 record LossText(LossInfo loss, Optional<SurvivorInfo> survivors) {
 
@@ -50,7 +50,7 @@ record LossText(LossInfo loss, Optional<SurvivorInfo> survivors) {
   String deletions() {
     List<String> nodes =
         loss.shards().stream()
-            .flatMap(shard -> Stream.concat(copiesOf(shard).stream(), shard.damaged().stream()))
+            .flatMap(shard -> Stream.concat(shard.copies().stream(), shard.damaged().stream()))
             .distinct()
             .toList();
     return nodes.isEmpty()
@@ -104,8 +104,8 @@ record LossText(LossInfo loss, Optional<SurvivorInfo> survivors) {
 
   private String remains(LossInfo.Shard shard) {
     List<String> parts = new ArrayList<>();
-    if (!copiesOf(shard).isEmpty()) {
-      parts.add("%s still has a copy".formatted(String.join(", ", copiesOf(shard))));
+    if (!shard.copies().isEmpty()) {
+      parts.add("%s still has a copy".formatted(String.join(", ", shard.copies())));
     }
     if (!shard.damaged().isEmpty()) {
       parts.add("%s has damaged files".formatted(String.join(", ", shard.damaged())));
@@ -115,16 +115,8 @@ record LossText(LossInfo loss, Optional<SurvivorInfo> survivors) {
         : String.join(", and ", parts) + ", which --lost deletes";
   }
 
-  /** Nodes of 0.6.0 name the survivors of a fenced shard only in the plan. */
-  private List<String> copiesOf(LossInfo.Shard shard) {
-    return Stream.concat(
-            shard.copies().stream(), plan().stream().flatMap(plan -> plan.nodesOf(shard.id())))
-        .distinct()
-        .toList();
-  }
-
   boolean hasCopies() {
-    return loss.shards().stream().anyMatch(shard -> !copiesOf(shard).isEmpty());
+    return loss.shards().stream().anyMatch(shard -> !shard.copies().isEmpty());
   }
 
   /** Each begins with a blank. */
@@ -165,7 +157,7 @@ record LossText(LossInfo loss, Optional<SurvivorInfo> survivors) {
   /** An export fails altogether if one shard doesn't answer. */
   private boolean isExportPossible() {
     return loss.shards().stream()
-        .allMatch(shard -> !shard.phase().matches("lost|replacing") && !copiesOf(shard).isEmpty());
+        .allMatch(shard -> !shard.phase().matches("lost|replacing") && !shard.copies().isEmpty());
   }
 
   private String wayToGoOn(String name) {

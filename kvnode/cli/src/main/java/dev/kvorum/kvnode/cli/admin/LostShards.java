@@ -45,7 +45,7 @@ public final class LostShards {
     return loss;
   }
 
-  /** Also names the survivors, unless the cluster is too old to know of any. */
+  /** Also names the survivors, if a node tells them. */
   LossText text() {
     try {
       return loss.shards().isEmpty()
@@ -154,7 +154,6 @@ public final class LostShards {
     client.send(withSources(AdminRoutes.REPLACE_LOST_SHARDS.with(body, loss.id()), sources));
   }
 
-  /** Nodes before 0.6.0 refuse the parameter. */
   private static <A> AdminRequest<A> withSources(AdminRequest<A> request, List<String> sources) {
     return sources.isEmpty()
         ? request

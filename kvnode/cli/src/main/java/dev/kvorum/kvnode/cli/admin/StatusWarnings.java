@@ -11,21 +11,17 @@ import dev.kvorum.kvnode.cli.status.Member;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The warnings of {@code kv status}, from the overview of the first node that has one.
  *
  * @param overview empty if no node has given one
- * @param failure why not; empty where the nodes are too old to have one, or belong to no cluster
+ * @param failure why not; empty where the nodes belong to no cluster
  */
 public record StatusWarnings(Optional<JsonNode> overview, Optional<String> failure) {
 
   /** The node waits a second for silent ones. */
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
-
-  /** A node before 0.3.0 knows neither the parameter nor the path. */
-  private static final Set<Integer> STATUSES_OF_OLD_NODES = Set.of(400, 404);
 
   /** Asks only the nodes that have just answered. */
   public static StatusWarnings ask(List<AdminResponse> answers) {
@@ -40,12 +36,7 @@ public record StatusWarnings(Optional<JsonNode> overview, Optional<String> failu
                   .json();
           return new StatusWarnings(Optional.of(overview), Optional.empty());
         } catch (CallFailedException failed) {
-          if (failed
-              .problem()
-              .filter(problem -> STATUSES_OF_OLD_NODES.contains(problem.status()))
-              .isEmpty()) {
-            failure = Optional.of(failed.getMessage());
-          }
+          failure = Optional.of(failed.getMessage());
         }
       }
     }

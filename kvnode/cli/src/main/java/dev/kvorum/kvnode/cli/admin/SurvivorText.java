@@ -69,13 +69,6 @@ record SurvivorText(SurvivorInfo plan) {
         .toList();
   }
 
-  Stream<String> nodesOf(String shard) {
-    return undecided()
-        .filter(part -> part.shard().equals(shard))
-        .flatMap(part -> part.source().stream())
-        .map(SurvivorInfo.Source::node);
-  }
-
   /** Whether another plan takes the same hashes from the same replicas. */
   boolean choosesAs(SurvivorText other) {
     return choices().equals(other.choices());

@@ -69,9 +69,7 @@ public final class Top implements Callable<Integer> {
     TopInfo top = answer.value();
     commandEnvironment.out().print(output.isJson() ? answer.json() + "\n" : tables(top));
     for (String node : top.missingNodes()) {
-      commandEnvironment
-          .err()
-          .printf("node %s is not counted: it is silent, or older than 0.5.0%n", node);
+      commandEnvironment.err().printf("node %s is not counted: it is silent%n", node);
     }
     return ExitCode.OK.number();
   }

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * @param base the id of the full backup that an increment belongs to; for a full one its own
  */
 record BackupName(String cluster, String id, String base) {
-  /** The folder of all increments, which kv 0.3.0 doesn't look into. */
+  /** The folder of all increments. */
   static final String INCREMENTS = "increments/";
 
   private static final int IDS_PER_MILLI = 65;

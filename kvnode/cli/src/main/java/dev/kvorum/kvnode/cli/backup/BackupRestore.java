@@ -134,7 +134,7 @@ final class BackupRestore implements Callable<Integer> {
             options.checkNames(
                 plans.stream().map(plan -> options.name(plan.keyspace().name())).toList());
             recorder.filter(_ -> before.isPresent()).ifPresent(each -> each.checkSamePoint(plans));
-            var supported = new SupportedSettings(admin, options, report, commandEnvironment.err());
+            var supported = new SupportedSettings(admin, options, report);
             restore(supported.of(plans), sequence, report);
           });
     }

@@ -70,7 +70,7 @@ final class ClientTraffic implements AutoCloseable {
           admin.attempt(cursor.isEmpty() ? all : all.withParameter("since", cursor.get()));
       overview = BackupClient.json(answer, JsonNode.class);
     } catch (CallFailedException | CommandFailedException _) {
-      return cursor; // old nodes have no overview, and the transfer itself reports an outage
+      return cursor; // the transfer itself reports an outage
     }
     JsonNode samples = overview.path("samples").path("points");
     if (!samples.isEmpty()) {

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.client.admin.AdminBodies.CutScope;
 import dev.kvorum.client.admin.AdminRequest;
 import dev.kvorum.client.admin.AdminRoutes;
@@ -24,7 +23,6 @@ import dev.kvorum.kvnode.text.ProgressText;
 import dev.kvorum.kvnode.watch.WatchCursor;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +65,7 @@ final class ClusterCut implements CutSource {
       BackupClient admin, CutScope scope, Optional<Long> bytesPerSecond, PrintStream err)
       throws CallFailedException {
     this.admin = admin;
-    cut = request(admin, scope);
+    cut = BackupClient.json(admin.once(AdminRoutes.MAKE_CUT.with(scope)), Cut.class);
     isOfAllKeyspaces = scope.keyspaces().isEmpty();
     rate =
         new BackgroundRate(
@@ -113,10 +111,7 @@ final class ClusterCut implements CutSource {
       if (failed.is("cut-in-use")) {
         return Optional.empty();
       }
-      throw failed.is("bad-body")
-          ? BackupFailures.failed(
-              "these nodes make no increments", "Upgrade them, or leave out --incremental.")
-          : BackupFailures.of(failed);
+      throw BackupFailures.of(failed);
     }
   }
 
@@ -126,26 +121,6 @@ final class ClusterCut implements CutSource {
 
   static CutScope incrementScope(List<String> keyspaces) {
     return new CutScope(keyspaces, Optional.empty(), Optional.of(true));
-  }
-
-  /** Nodes of 0.2.0 refuse the member {@code leaderless}, and name no mode. */
-  private static Cut request(BackupClient admin, CutScope scope) throws CallFailedException {
-    byte[] answer;
-    try {
-      answer = admin.once(AdminRoutes.MAKE_CUT.with(scope));
-    } catch (CallFailedException failed) {
-      if (!failed.is("bad-body") || scope.leaderless().isEmpty()) {
-        throw failed;
-      }
-      answer =
-          admin.once(
-              AdminRoutes.MAKE_CUT.with(
-                  new CutScope(scope.keyspaces(), Optional.empty(), Optional.empty())));
-    }
-    JsonNode json = BackupClient.json(answer, JsonNode.class);
-    Manifest.addDefault(json, "keyspaceIds", Map.of());
-    json.path("keyspaces").forEach(Manifest::addDefaults);
-    return BackupClient.json(json.toString().getBytes(StandardCharsets.UTF_8), Cut.class);
   }
 
   @Override

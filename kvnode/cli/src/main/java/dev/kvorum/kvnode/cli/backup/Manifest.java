@@ -270,14 +270,14 @@ record Manifest(
     return (json.toPrettyString() + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Adds the members that a {@link CutKeyspace} of an earlier release lacks. */
-  static void addDefaults(JsonNode keyspace) {
+  /** Adds the members that a {@link CutKeyspace} lacks in the backup of an earlier release. */
+  private static void addDefaults(JsonNode keyspace) {
     addDefault(keyspace, "mode", "raft");
     addDefault(keyspace, "historyKeeps", "keys");
     keyspace.path("shards").forEach(shard -> addDefault(shard, "wallAheadMillis", 0));
   }
 
-  static void addDefault(JsonNode json, String member, Object value) {
+  private static void addDefault(JsonNode json, String member, Object value) {
     if (json instanceof ObjectNode object && !object.has(member)) {
       object.set(member, JSON.valueToTree(value));
     }

@@ -9,7 +9,6 @@ import dev.kvorum.client.admin.KeyspaceList;
 import dev.kvorum.client.admin.ResourceId;
 import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.http.Endpoints;
-import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.kvnode.cli.admin.KeyspaceHistory;
 import dev.kvorum.kvnode.cli.bulk.LiveKeyspace;
 import dev.kvorum.kvnode.cli.bulk.PrefixCopy;
@@ -24,7 +23,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Restores keyspaces one after the other, after it has checked all of them.
@@ -38,10 +36,7 @@ record RestoreSequence(
     RestoreReport report,
     PrintStream err) {
 
-  /** Of nodes that don't know the check yet, or may not use it. */
-  private static final Set<Integer> NOT_SUPPORTED = Set.of(404, 501);
-
-  /** Restores one keyspace. As long as no keyspace is filled, nodes of 0.2.0 know all requests. */
+  /** Restores one keyspace. */
   Restore.Result one(RestorePlan plan, Runnable whenLoaded)
       throws IOException, DamagedBackupException {
     var restore = new Restore(admin, recorder, whenLoaded, err);
@@ -55,12 +50,7 @@ record RestoreSequence(
     try {
       admin.repeat(check(List.of(plan), keyspaces));
     } catch (CallFailedException failed) {
-      throw options.cluster().isEmpty()
-              && status(failed).filter(NOT_SUPPORTED::contains).isPresent()
-          ? BackupFailures.failed(
-              "the keyspace %s exists already".formatted(name),
-              "--as gives the new keyspace another name; --replace lets it take this one at the end.")
-          : refusal(failed);
+      throw refusal(failed);
     }
     return withRemark(restore.run(plan, destination(plan, keyspaces)), keyspaces);
   }
@@ -214,9 +204,5 @@ record RestoreSequence(
         isFinal && recorder.isPresent() ? ExitCode.REFUSED : ExitCode.FAILED,
         "nothing was changed: " + why.substring(0, 1).toLowerCase(Locale.ROOT) + why.substring(1),
         isFinal ? advice : "");
-  }
-
-  private static Optional<Integer> status(CallFailedException failed) {
-    return failed.problem().filter(ProblemDetail::isFromNode).map(ProblemDetail::status);
   }
 }

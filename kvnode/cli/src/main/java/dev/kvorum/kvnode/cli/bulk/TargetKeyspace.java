@@ -6,7 +6,6 @@ import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.call.Repetition;
 import dev.kvorum.client.call.RetryRules;
 import dev.kvorum.client.call.Transport;
-import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.JsonLines;
 import dev.kvorum.client.http.KeyTarget;
 import dev.kvorum.client.http.Request;
@@ -93,10 +92,6 @@ final class TargetKeyspace {
                   new CallFailedException(
                       attempt.failure().orElseThrow(), RetryRules.Step.NOT_DONE));
     } catch (CallFailedException failed) {
-      if (failed.failure().orElse(null) instanceof Failure.Answered answered
-          && answered.detail().is("bad-parameter")) {
-        return Map.of(); // the node is from before routes
-      }
       CommandFailedException cause = CallFailures.notDone(failed);
       throw new CommandFailedException(
           cause.exitCode(),

@@ -3,11 +3,9 @@ package dev.kvorum.kvnode.cli.console;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.client.http.ProblemDetail;
-import dev.kvorum.client.http.Request;
 import dev.kvorum.client.http.Response;
 import dev.kvorum.kvnode.cli.admin.AdminClient;
 import dev.kvorum.kvnode.cli.admin.AdminTarget;
-import dev.kvorum.kvnode.cli.shell.CallFailures;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
@@ -80,9 +78,6 @@ public final class Console implements Callable<Integer> {
           nodes.send(AdminRoutes.STATUS.of().http(), Response::problem);
       if (refusal.isPresent() && !refusal.get().is("forbidden")) {
         throw RequestFailures.of(refusal.get());
-      }
-      if (nodes.send(Request.get(Upstream.PAGE), Response::status) == 404) {
-        throw CallFailures.tooOld();
       }
       refusal.ifPresent(
           forbidden -> terminal.err().println("kv: only keys are shown. " + forbidden.detail()));

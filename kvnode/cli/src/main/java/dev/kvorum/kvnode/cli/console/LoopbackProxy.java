@@ -61,8 +61,8 @@ final class LoopbackProxy implements AutoCloseable {
 
   /** Browsers don't send the fragment, so it is in no log and no Referer. */
   String address() {
-    return "http://%s:%d%s#secret=%s"
-        .formatted(LOOPBACK, server.getAddress().getPort(), Upstream.PAGE, secret);
+    return "http://%s:%d/console/#secret=%s"
+        .formatted(LOOPBACK, server.getAddress().getPort(), secret);
   }
 
   /**

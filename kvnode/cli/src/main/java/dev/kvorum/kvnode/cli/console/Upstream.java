@@ -24,8 +24,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class Upstream implements AutoCloseable {
 
-  static final String PAGE = "/console/";
-
   /** How long a node may hang while there are others: the page turns grey after 5 s. */
   private static final Duration FAILOVER = Duration.ofSeconds(3);
 
@@ -126,11 +124,9 @@ final class Upstream implements AutoCloseable {
     }
   }
 
-  /** A node that has left the cluster answers 503, and one of 0.2.0 lacks the console. */
+  /** A node that has left the cluster answers 503. */
   private static boolean isUnfit(Request request, int status) {
-    String target = request.target();
-    boolean isOfConsole = target.equals(PAGE) || target.startsWith("/admin/overview");
-    return needsNoMajority(request) && (status == 503 || (status == 404 && isOfConsole));
+    return needsNoMajority(request) && status == 503;
   }
 
   private static boolean needsNoMajority(Request request) {

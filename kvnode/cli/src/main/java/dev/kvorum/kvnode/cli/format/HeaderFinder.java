@@ -222,7 +222,10 @@ final class HeaderFinder {
     return name.replace('\u00a0', ' ').strip().toLowerCase(Locale.ROOT);
   }
 
-  /** Without numbers the first two columns, if there are no others. */
+  /**
+   * Takes the columns whose numbers the options give; by default the key is the first and the value
+   * the second. If no option names a column, a row with more than two columns gives no result.
+   */
   private Optional<Columns> byNumber(Cells row) {
     if (options.keyColumn().isEmpty() && options.valueColumn().isEmpty() && row.width() > 2) {
       return Optional.empty();

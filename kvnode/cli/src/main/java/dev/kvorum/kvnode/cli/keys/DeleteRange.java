@@ -83,9 +83,6 @@ final class DeleteRange {
             show(soFar + " keys are deleted so far", terminal);
           });
     } catch (KvorumException failed) {
-      if (failed instanceof NotDoneException && failed.is("bad-key")) {
-        throw CallFailures.tooOld(); // such a node sees the deletion of an empty key
-      }
       throw CallFailures.ofWrite(
           failed,
           "At least %d keys are deleted. Repeat the command to delete the rest."

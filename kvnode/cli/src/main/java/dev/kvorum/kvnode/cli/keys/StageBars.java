@@ -14,9 +14,6 @@ record StageBars(PrintStream out) implements Consumer<Explanation> {
 
   private static final int WIDTH = 24;
 
-  /** A write with a writer gets it during an upgrade, and is sent again without one. */
-  private static final int NOT_ENABLED = 501;
-
   private static final Pattern STAGE =
       Pattern.compile("([a-z-]+);dur=([0-9]+(?:[.][0-9]+)?)(?:;desc=\"([ !#-~]*)\")?");
 
@@ -32,10 +29,6 @@ record StageBars(PrintStream out) implements Consumer<Explanation> {
     String status =
         request.status().isPresent() ? "answered " + request.status().getAsInt() : "gave no answer";
     out.println(request.endpoint() + " " + status + " in " + request.duration().toMillis() + " ms");
-    if (request.status().orElse(0) == NOT_ENABLED) {
-      out.println("Nothing was done: this form of the request needs a finished upgrade.");
-      return;
-    }
     // A proxy may have put its own entries before those of the node.
     draw(
         STAGE

@@ -4,7 +4,6 @@ import dev.kvorum.client.KvorumException;
 import dev.kvorum.client.OutcomeUnknownException;
 import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.http.Failure;
-import dev.kvorum.client.http.ProblemDetail;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -36,12 +35,6 @@ public final class CallFailures {
   public static CommandFailedException notDone(CallFailedException failed) {
     return switch (failed.failure().orElse(null)) {
       case Failure.Unreachable nobody -> EndpointOptions.unreachable(nobody.cause());
-      case Failure.Answered answered when isOfOldNode(answered.detail()) -> tooOld();
-      case Failure.Answered answered when cannotExplain(answered.detail()) ->
-          new CommandFailedException(
-              ExitCode.FAILED,
-              "--explain needs nodes of 0.3.0 or later",
-              "Nothing was done. Leave it out, or upgrade " + answered.endpoint() + ".");
       case Failure.Answered answered -> RequestFailures.of(answered.detail());
       case Failure.Lost lost ->
           new CommandFailedException(
@@ -51,23 +44,6 @@ public final class CallFailures {
       case null ->
           new CommandFailedException(ExitCode.FAILED, failed.getMessage(), "Nothing was done.");
     };
-  }
-
-  /** For a request that nodes of an earlier release don't know. */
-  public static CommandFailedException tooOld() {
-    return new CommandFailedException(
-        ExitCode.FAILED,
-        "the cluster is too old for this command",
-        "Nothing was done. Upgrade its nodes; 'kv upgrade' shows their releases.");
-  }
-
-  private static boolean cannotExplain(ProblemDetail problem) {
-    return problem.is("not-available") && problem.detail().contains("parameter explain");
-  }
-
-  /** A node of this release knows each parameter that {@code kv} sends. */
-  private static boolean isOfOldNode(ProblemDetail problem) {
-    return problem.is("bad-parameter") && problem.detail().contains("' is not known here");
   }
 
   /**

@@ -14,10 +14,10 @@ class UpgradeTest {
   void anUpgradeIsNotFinishedBecauseAnOldNodeKnowsNoNewerLevel() throws IOException {
     String answer =
         """
-        {"level":2,"newestLevel":2,"nodes":[{"level":2},{"level":3},{}]}""";
+        {"level":7,"newestLevel":7,"nodes":[{"level":7},{"level":8},{}]}""";
     assertEquals(
         """
-        The cluster uses feature level 2, and 3 is the newest.
+        The cluster uses feature level 7, and 8 is the newest.
         The upgrade can't be finished: upgrade the nodes with a lower level first.""",
         Upgrade.summary(AdminJson.read(new ObjectMapper().readTree(answer), UpgradeInfo.class)));
   }

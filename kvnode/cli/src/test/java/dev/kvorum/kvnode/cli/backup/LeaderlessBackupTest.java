@@ -12,9 +12,7 @@ import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.LeaderlessPage;
 import dev.kvorum.kvnode.backup.RowChecksum;
-import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.cli.Typed;
-import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import java.io.IOException;
@@ -99,26 +97,6 @@ class LeaderlessBackupTest {
     assertEquals(List.of(), Points.backups(repository()));
   }
 
-  @Test
-  void nodesOfTheLastReleaseAreAskedAgainWithoutLeaderlessKeyspaces() throws Exception {
-    var shard = new CutShard("1", "7", 0, HashRange.END, 2, 30, 17, 0, 0);
-    var keyspace =
-        new CutKeyspace("default", "0", "raft", "memory", 3, 1, 0, 0, "keys", 0, List.of(shard));
-    String withoutMode =
-        json(keyspace, List.of(new Cut.LeftOut("carts", "leaderless")))
-            .replace("\"mode\":\"raft\",", "");
-    assertFalse(withoutMode.contains("mode"));
-    var rows = new RowPage(List.of(BOB), RowChecksum.of(List.of(BOB)), false);
-    String said =
-        create(
-            0,
-            problem(400, "bad-body"),
-            response(201, withoutMode),
-            binary(rows.encode()),
-            RELEASED);
-    assertTrue(said.contains("ms; left out: carts (leaderless)\n"), said);
-  }
-
   private String create(int exitCode, String... answers) throws IOException {
     UnaryOperator<String> script = ScriptedServer.inTurn(answers);
     try (var nodes =
@@ -148,10 +126,6 @@ class LeaderlessBackupTest {
   }
 
   private static String cut(CutKeyspace keyspace) {
-    return response(201, json(keyspace, List.of()));
-  }
-
-  private static String json(CutKeyspace keyspace, List<Cut.LeftOut> leftOut) {
     var cut =
         new Cut(
             "5f0c2a9be1d47c01",
@@ -159,8 +133,8 @@ class LeaderlessBackupTest {
             System.currentTimeMillis(),
             0,
             List.of(keyspace),
-            leftOut);
-    return Manifest.JSON.valueToTree(cut).toString();
+            List.of());
+    return response(201, Manifest.JSON.valueToTree(cut).toString());
   }
 
   /**

@@ -86,9 +86,7 @@ class ImportWriterTest {
     String line = "{\"status\":%d,\"type\":\"urn:kvorum:problem:%s\"}\n";
     return Stream.of(
         problem(400, "bad-parameter"),
-        problem(501, "not-available"),
         problem(400, "needs-raft"),
-        lines(line.formatted(501, "not-available") + WRITTEN),
         lines(line.formatted(503, "idempotency-table-full") + WRITTEN));
   }
 

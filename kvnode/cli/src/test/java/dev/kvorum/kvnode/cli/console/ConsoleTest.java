@@ -32,7 +32,6 @@ class ConsoleTest {
   @Test
   void aStartThatCannotWorkSaysWhy() throws IOException {
     assertTrue(errorAt(problem(401, "unauthenticated")).contains("KVORUM_TOKEN_FILE"));
-    assertTrue(errorAt(STATUS, problem(404, "path-not-found")).contains("too old"));
     assertTrue(errorAt(PAGE).contains("not that of a Kvorum node"));
     assertTrue(errorAt("").contains("the connection was closed"));
     try (var refusing = new Socket()) {
@@ -44,7 +43,7 @@ class ConsoleTest {
 
   @Test
   void aPortMustBeFreeAndInRange() throws IOException {
-    try (var node = new ScriptedServer(STATUS, PAGE)) {
+    try (var node = new ScriptedServer(STATUS)) {
       assertTrue(error(2, "--admin", node.url(), "--port", "65536").contains("1 to 65535"));
       String taken = "" + URI.create(node.url()).getPort();
       assertTrue(error(3, "--admin", node.url(), "--port", taken).contains("another --port"));

@@ -123,16 +123,11 @@ class LoopbackProxyTest {
 
   @Test
   void aReadGoesOnToTheNextNodeAndLaterRequestsBeginThere() throws IOException {
-    start(
-        down(),
-        node(NO_ANSWER),
-        node(problem(503, "not-ready")),
-        node(problem(404, "x")),
-        node(OK));
+    start(down(), node(NO_ANSWER), node(problem(503, "not-ready")), node(OK));
     assertEquals(200, status(send("GET /admin/overview?since=1", secret())));
-    assertEquals(4, received.size());
+    assertEquals(3, received.size());
     assertEquals(200, status(send("POST /admin/comparison", secret())));
-    assertEquals(5, received.size());
+    assertEquals(4, received.size());
   }
 
   @Test

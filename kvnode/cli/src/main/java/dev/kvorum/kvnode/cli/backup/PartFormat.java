@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.cli.backup;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
-import dev.kvorum.kvnode.cli.gzip.AdaptiveGzip;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import dev.kvorum.kvnode.text.JsonLines;
@@ -78,7 +77,7 @@ final class PartFormat {
   static byte[] pack(List<BackupRow> rows) throws IOException {
     var packed =
         new ByteArrayOutputStream(rows.stream().mapToInt(BackupRow::bytes).sum() + BUFFER_BYTES);
-    try (var gzip = new AdaptiveGzip(packed);
+    try (var gzip = new FastGzip(packed);
         var lines = new LineWriter(gzip)) {
       for (BackupRow row : rows) {
         lines.write(row);

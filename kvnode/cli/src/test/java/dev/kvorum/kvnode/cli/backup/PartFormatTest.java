@@ -29,7 +29,7 @@ class PartFormatTest {
   private static final int VALUE_BYTES = 6_000;
 
   @ParameterizedTest
-  @CsvSource({"400, 103", "2, 5"})
+  @CsvSource({"400, 136", "2, 5"})
   void aPartHasAllRowsWhetherTheyRepeatOrNot(int differentValues, int percentMax) throws Exception {
     List<BackupRow> rows = new ArrayList<>();
     for (int i = 0; i < ROWS; i++) {

@@ -167,17 +167,6 @@ class ChaosMainTest {
   }
 
   @Test
-  void aKeyspaceWithoutTransactionsIsLeftAlone() throws IOException {
-    try (var store = new FakeStore(FakeStore.Fault.NEEDS_ONE_PARTITION, true)) {
-      assertEquals(5, run(store, "--workload=transactions"), this::out);
-      assertTrue(lastLine().contains("400 several-partitions, nothing was done"), this::out);
-      assertEquals(5, run(store, "--workload=transactions", "--keyspace=carts"), this::out);
-      assertTrue(lastLine().contains("carts is leaderless"), this::out);
-    }
-    assertFalse(out().contains("its clients begin"), this::out);
-  }
-
-  @Test
   void aRunInWhichNobodyMayStopProvesNothing() {
     try (var store = new FakeStore(FakeStore.Fault.NONE, false)) {
       assertEquals(3, run(store, "--ask-permit", "--kills=random,leader:1"), this::out);

@@ -42,9 +42,7 @@ final class FakeStore implements AutoCloseable {
     /** Commits an atomic batch now and then, and says that it did nothing. */
     DENIES_COMMITS,
     /** Says 503 to each atomic batch that writes. */
-    STAYS_LOCKED,
-    /** Has a feature level below 4. */
-    NEEDS_ONE_PARTITION
+    STAYS_LOCKED
   }
 
   private record Cell(String value, long version) {}
@@ -152,10 +150,6 @@ final class FakeStore implements AutoCloseable {
   }
 
   private void batch(HttpExchange exchange, String keyspace, String body) throws IOException {
-    if (fault == Fault.NEEDS_ONE_PARTITION) {
-      problem(exchange, 400, "several-partitions", "");
-      return;
-    }
     if (fault == Fault.STAYS_LOCKED && body.contains("\"value\"")) {
       problem(exchange, 503, "in-transaction", "");
       return;

@@ -81,12 +81,7 @@ public final class Traffic {
         if (answer.status() == 200) {
           return Optional.empty();
         }
-        String kind = HttpOutcomes.errorKind(answer);
-        if (kind.equals("400 several-partitions")) {
-          return Optional.of(
-              "the cluster answers 400 several-partitions, nothing was done. Atomic batches of any keys need feature level 4: 'kv upgrade' shows what is missing");
-        }
-        clientErrors.count(kind);
+        clientErrors.count(HttpOutcomes.errorKind(answer));
       } catch (IOException e) {
         clientErrors.count("connection broken");
       }

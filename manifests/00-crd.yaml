@@ -124,7 +124,7 @@ spec:
                   keepDropped:
                     description: "The last backup of a dropped or replaced keyspace\
                       \ is deleted once it is this much older than all kept backups,\
-                      \ as 30d. Needs a backup image from 0.6.0 on. Without: never."
+                      \ as 30d. Without: never."
                     maxLength: 5
                     type: "string"
                   plain:
@@ -216,8 +216,8 @@ spec:
                         type: "string"
                       serverSideEncryption:
                         description: "The encryption that each upload asks the store\
-                          \ for: AES256, aws:kms or aws:kms:dsse. Needs a backup image\
-                          \ from 0.7.0 on. Without: the bucket's default."
+                          \ for: AES256, aws:kms or aws:kms:dsse. Without: the bucket's\
+                          \ default."
                         maxLength: 12
                         pattern: "^(AES256|aws:kms|aws:kms:dsse)$"
                         type: "string"
@@ -1131,8 +1131,8 @@ spec:
                         type: "string"
                       serverSideEncryption:
                         description: "The encryption that each upload asks the store\
-                          \ for: AES256, aws:kms or aws:kms:dsse. Needs a backup image\
-                          \ from 0.7.0 on. Without: the bucket's default."
+                          \ for: AES256, aws:kms or aws:kms:dsse. Without: the bucket's\
+                          \ default."
                         maxLength: 12
                         pattern: "^(AES256|aws:kms|aws:kms:dsse)$"
                         type: "string"
@@ -1301,8 +1301,8 @@ spec:
                   zones:
                     description: "Spread pods and the replicas of each shard over\
                       \ topology.kubernetes.io/zone, where Kubernetes nodes have that\
-                      \ label. Without: as the cluster was created, which is true\
-                      \ from operator 0.3.0 on."
+                      \ label. Without: as the cluster was created, and true for a\
+                      \ new one."
                     type: "boolean"
                 type: "object"
             required:
@@ -1331,43 +1331,30 @@ spec:
                 \ idle-timeout, dead-after, finish-upgrade-after, sweep-interval,\
                 \ block-cache, write-buffers, allowed-origins, tls-new-ca-delay, tls-old-ca-trust,\
                 \ slow-request, tracing-endpoint, tracing-ratio, compare-interval,\
-                \ warm-up, auto-repair, background-rate and outage-limit; the rest\
-                \ is the operator's"
+                \ warm-up, auto-repair, background-rate, outage-limit and upgrade-without;\
+                \ the rest is the operator's"
               rule: "!has(self.config) || self.config.all(name, name in ['sync', 'sync-interval',\
                 \ 'request-timeout', 'drain-timeout', 'idle-timeout', 'dead-after',\
                 \ 'finish-upgrade-after', 'sweep-interval', 'block-cache', 'write-buffers',\
                 \ 'allowed-origins', 'tls-new-ca-delay', 'tls-old-ca-trust', 'slow-request',\
                 \ 'tracing-endpoint', 'tracing-ratio', 'compare-interval', 'warm-up',\
-                \ 'auto-repair', 'background-rate', 'outage-limit'])"
-            - message: "config.idle-timeout, config.allowed-origins, config.sweep-interval\
-                \ and config.finish-upgrade-after need an image from 0.2.0 on: a node\
-                \ of 0.1.0 doesn't start with a setting that it doesn't know"
-              rule: "!has(self.config) || !self.image.matches(':0[.]1[.]0(@|$)') ||\
-                \ !('idle-timeout' in self.config || 'allowed-origins' in self.config\
-                \ || 'finish-upgrade-after' in self.config || 'sweep-interval' in\
-                \ self.config)"
-            - message: "config.slow-request, config.tracing-endpoint, config.tracing-ratio,\
-                \ config.compare-interval and config.warm-up need an image from 0.3.0\
-                \ on: an older node doesn't start with a setting that it doesn't know"
-              rule: "!has(self.config) || !self.image.matches(':0[.][12][.]0(@|$)')\
-                \ || !('slow-request' in self.config || 'tracing-endpoint' in self.config\
-                \ || 'tracing-ratio' in self.config || 'compare-interval' in self.config\
-                \ || 'warm-up' in self.config)"
-            - message: "config.auto-repair must be 'on' or 'off', in quotes, and needs\
-                \ an image from 0.4.0 on"
-              rule: "!has(self.config) || !('auto-repair' in self.config) || (self.config['auto-repair']\
-                \ in ['on', 'off'] && !self.image.matches(':0[.][123][.]0(@|$)'))"
+                \ 'auto-repair', 'background-rate', 'outage-limit', 'upgrade-without'])"
+            - message: "config.upgrade-without must be ordinals with commas, in quotes,\
+                \ as '1,4', and needs an image from 0.8.0 on"
+              rule: "!has(self.config) || !('upgrade-without' in self.config) || (self.config['upgrade-without'].matches('^[0-9]{1,2}(,[0-9]{1,2})*$')\
+                \ && !self.image.matches(':0[.][1-7][.]0(@|$)'))"
+            - message: "config.auto-repair must be 'on' or 'off', in quotes"
+              rule: "!has(self.config) || !('auto-repair' in self.config) || self.config['auto-repair']\
+                \ in ['on', 'off']"
             - message: "config.background-rate must be auto or a size in Mi or Gi,\
-                \ as 50Mi, and needs an image from 0.5.0 on"
-              rule: "!has(self.config) || !('background-rate' in self.config) || (self.config['background-rate'].matches('^(auto|[1-9][0-9]{0,5}[MG]i)$')\
-                \ && !self.image.matches(':0[.][1-4][.]0(@|$)'))"
+                \ as 50Mi"
+              rule: "!has(self.config) || !('background-rate' in self.config) || self.config['background-rate'].matches('^(auto|[1-9][0-9]{0,5}[MG]i)$')"
             - message: "config.outage-limit must be a duration from a minute to a\
-                \ year, as 6h or 45d, and needs an image from 0.6.0 on"
-              rule: "!has(self.config) || !('outage-limit' in self.config) || (!self.image.matches(':0[.][1-5][.]0(@|$)')\
-                \ && (self.config['outage-limit'].matches('^([1-9][0-9]?|[12][0-9]{2}|3[0-5][0-9]|36[0-5])d$')\
+                \ year, as 6h or 45d"
+              rule: "!has(self.config) || !('outage-limit' in self.config) || self.config['outage-limit'].matches('^([1-9][0-9]?|[12][0-9]{2}|3[0-5][0-9]|36[0-5])d$')\
                 \ || (self.config['outage-limit'].matches('^([0-9]{1,9}([.][0-9]{1,9})?(ns|us|µ\
                 s|ms|s|m|h))+$') && duration(self.config['outage-limit']) >= duration('1m')\
-                \ && duration(self.config['outage-limit']) <= duration('8760h'))))"
+                \ && duration(self.config['outage-limit']) <= duration('8760h'))"
             - message: "config.compare-interval must be off, or a duration from a\
                 \ minute to a year, with its unit, as 24h"
               rule: "!has(self.config) || !('compare-interval' in self.config) ||\
@@ -1434,12 +1421,6 @@ spec:
                 \ && self.ingress.plain) || (oldSelf.hasValue() && has(oldSelf.value().access)\
                 \ && oldSelf.value().access.mode == 'Enforced' && has(oldSelf.value().ingress)\
                 \ && oldSelf.value().ingress.enabled && !has(oldSelf.value().ingress.tlsSecretName))"
-            - message: "tls, access and config.tls-* need an image from 0.2.0 on:\
-                \ a node of 0.1.0 doesn't start with them"
-              rule: "!self.image.matches(':0[.]1[.]0(@|$)') || ((!has(self.tls) ||\
-                \ self.tls.nodes == 'Disabled') && (!has(self.access) || self.access.mode\
-                \ == 'Open') && (!has(self.config) || !('tls-new-ca-delay' in self.config\
-                \ || 'tls-old-ca-trust' in self.config)))"
             - message: "imageRegistry must be a host, with a port and a path if needed,\
                 \ as registry.example.com:5000/mirror"
               rule: "!has(self.imageRegistry) || self.imageRegistry.matches('^[a-zA-Z0-9.-]+(:[0-9]+)?(/[a-z0-9._-]+)*$')"
@@ -1461,9 +1442,6 @@ spec:
                 \ !key.startsWith('kvorum.dev/'))"
             - message: "restoreFrom needs a target, or that of spec.backup"
               rule: "!has(self.restoreFrom) || has(self.restoreFrom.target) || has(self.backup)"
-            - message: "restoreFrom needs an image from 0.4.0 on: use a KVRestore\
-                \ with an older one"
-              rule: "!has(self.restoreFrom) || !self.image.matches(':0[.][123][.]0(@|$)')"
           status:
             default:
               observedGeneration: -1
@@ -1728,8 +1706,7 @@ spec:
                   type: "object"
                 type: "array"
               survives:
-                description: "What may fail now while every shard goes on. Nodes report\
-                  \ it from 0.3.0 on."
+                description: "What may fail now while every shard goes on."
                 properties:
                   failure:
                     description: "nothing, node, machine or zone."

@@ -176,8 +176,7 @@ spec:
                     type: "string"
                   serverSideEncryption:
                     description: "The encryption that each upload asks the store for:\
-                      \ AES256, aws:kms or aws:kms:dsse. Needs a backup image from\
-                      \ 0.7.0 on. Without: the bucket's default."
+                      \ AES256, aws:kms or aws:kms:dsse. Without: the bucket's default."
                     maxLength: 12
                     pattern: "^(AES256|aws:kms|aws:kms:dsse)$"
                     type: "string"

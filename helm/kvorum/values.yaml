@@ -118,11 +118,10 @@ backup:
   # true: write backups without KV_BACKUP_KEY although the newest one is encrypted. It needs a backup image of 0.8.0 or later.
   plain: false
   # For a store with a private CA: a ConfigMap that has it as ca.crt, in the cluster's namespace.
-  # It needs a backup image of 0.3.0 or later.
   caConfigMap: ""
   # In place of access keys in the Secret: an account with an IAM role, by IRSA or EKS Pod Identity.
   serviceAccountName: ""
-  # For a bucket whose policy demands it: AES256, aws:kms or aws:kms:dsse. It needs a backup image of 0.7.0 or later.
+  # For a bucket whose policy demands it: AES256, aws:kms or aws:kms:dsse.
   serverSideEncryption: ""
   # For aws:kms and aws:kms:dsse: the id, alias or ARN of the key. Default: the store's own key.
   kmsKeyId: ""

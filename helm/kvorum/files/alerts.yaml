@@ -27,11 +27,10 @@ groups:
       runbook: docs/reference/alerts.md
 
   - alert: KvorumShardWithoutLeader
-    # A node that is cut off knows no leader either, so the others are asked, too. Nodes of 0.1.0 only tell whether they lead.
+    # A node that is cut off knows no leader either, so the others are asked, too.
     expr: |
       count by (cluster, namespace, job) (
         max by (cluster, namespace, job, shard) (kvorum_raft_leader_known) == 0
-          unless on (cluster, namespace, job, shard) kvorum_raft_leader == 1
       )
     for: 1m
     labels:

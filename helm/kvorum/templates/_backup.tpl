@@ -37,21 +37,23 @@
     {{- fail "\n\nthe values under backup become cluster.spec.backup, which is set as well: use one of them" }}
   {{- end }}
 {{- end }}
+{{- /* Helm would delete a CronJob that the release owns, with its user and token, and the cluster would have no backups. */}}
+{{- if .Values.cluster.enabled }}
+  {{- $name := print (.Values.cluster.name | trunc 45 | trimSuffix "-") "-backup" }}
+  {{- $of := lookup "batch/v1" "CronJob" (include "kvorum.cluster.namespace" .) $name | dig "metadata" "annotations" dict }}
+  {{- if and (eq (get $of "meta.helm.sh/release-name") .Release.Name) (ne (get $of "helm.sh/resource-policy") "keep") }}
+    {{- fail (printf "\n\nthis upgrade would delete CronJob %s: see docs/operate/upgrading-older-kubernetes.md" $name) }}
+  {{- end }}
+{{- end }}
 {{- /* Helm 3 lets the API server drop a field that the CRD lacks, and never sends it again. */}}
 {{- if and .Values.cluster.enabled (not .Values.crd.install) }}
   {{- range $field, $value := pick (include "kvorum.cluster.spec" . | fromYaml) "backup" "restoreFrom" }}
     {{- range (lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "kvclusters.kvorum.dev" | dig "spec" "versions" list) }}
-      {{- if not (dig "schema" "openAPIV3Schema" "properties" "spec" "properties" $field "" .) }}
-        {{- fail (printf "\n\nthe installed CRD of KVCluster has no spec.%s, and crd.install is false: apply manifests/00-*.yaml first" $field) }}
-      {{- end }}
       {{- $known := dig "schema" "openAPIV3Schema" "properties" "spec" "properties" $field "properties" dict . }}
-      {{- range $member, $_ := pick ($value | default dict) "incrementSchedule" "timeZone" "keepDropped" "plain" "before" }}
+      {{- range $member, $_ := $value }}
         {{- if not (hasKey $known $member) }}
           {{- fail (printf "\n\nthe installed CRD of KVCluster has no spec.%s.%s, and crd.install is false: apply manifests/00-*.yaml first" $field $member) }}
         {{- end }}
-      {{- end }}
-      {{- if and (dig "target" "serverSideEncryption" "" ($value | default dict)) (not (dig "target" "properties" "serverSideEncryption" "" $known)) }}
-        {{- fail (printf "\n\nthe installed CRD of KVCluster has no spec.%s.target.serverSideEncryption, and crd.install is false: apply manifests/00-*.yaml first" $field) }}
       {{- end }}
     {{- end }}
   {{- end }}

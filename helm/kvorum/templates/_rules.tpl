@@ -59,7 +59,7 @@ it, and the values of that upgrade would be lost silently.
   {{- fail "\n\nthe cluster comes with a user, and KVUser is not known here yet: upgrade the release with its former values first, or set cluster.user=false (helm template needs --api-versions kvorum.dev/v1alpha1/KVUser)" }}
 {{- end }}
 {{- range $name, $value := ($spec.config | default dict) }}
-  {{- $known := list "sync" "sync-interval" "request-timeout" "drain-timeout" "idle-timeout" "dead-after" "finish-upgrade-after" "sweep-interval" "block-cache" "write-buffers" "allowed-origins" "tls-new-ca-delay" "tls-old-ca-trust" "slow-request" "tracing-endpoint" "tracing-ratio" "compare-interval" "warm-up" "auto-repair" "background-rate" "outage-limit" }}
+  {{- $known := list "sync" "sync-interval" "request-timeout" "drain-timeout" "idle-timeout" "dead-after" "finish-upgrade-after" "sweep-interval" "block-cache" "write-buffers" "allowed-origins" "tls-new-ca-delay" "tls-old-ca-trust" "slow-request" "tracing-endpoint" "tracing-ratio" "compare-interval" "warm-up" "auto-repair" "background-rate" "outage-limit" "upgrade-without" }}
   {{- if not (has $name $known) }}
     {{- fail (printf "\n\ncluster.spec.config may set %s, and not '%s': the rest is the operator's" (join ", " $known) $name) }}
   {{- end }}

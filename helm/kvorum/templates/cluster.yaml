@@ -15,10 +15,6 @@ metadata:
     {{- if include "kvorum.cluster.isClosed" . }}
     kvorum.dev/closed-by-chart: "true"
     {{- end }}
-    {{- with (include "kvorum.cluster.spec" . | fromYaml).backup }}
-    # An API server that still uses the previous CRD drops spec.backup. By this the operator notices, and reports it.
-    kvorum.dev/backup-by-chart: {{ toJson . | quote }}
-    {{- end }}
 spec:
   {{- include "kvorum.cluster.spec" . | nindent 2 }}
 {{- end }}

@@ -94,12 +94,12 @@ tests:
   - expr: ALERTS
     eval_time: 14m
 
-- name: the only upgraded node has no replica of a shard that a node of 0.1.0 leads, until that one steps down
+- name: a node knows no leader of a shard that another node leads, until that one steps down
   interval: 1m
   input_series:
   - series: kvorum_raft_leader_known{job="orders", instance="10.0.0.5:9080", shard="3"}
     values: 0x19
-  - series: kvorum_raft_leader{job="orders", instance="10.0.0.1:9080", shard="3"}
+  - series: kvorum_raft_leader_known{job="orders", instance="10.0.0.1:9080", shard="3"}
     values: 1x9 0x9
   promql_expr_test:
   - expr: ALERTS{alertstate="firing"}

@@ -185,6 +185,8 @@ spec:
   serviceName: "kv-peers"
   template:
     metadata:
+      annotations:
+        kubectl.kubernetes.io/default-container: "kvnode"
       labels:
         app.kubernetes.io/component: "node"
         app.kubernetes.io/instance: "kv"

@@ -197,6 +197,7 @@ spec:
     metadata:
       annotations:
         example.com/note: "a node"
+        kubectl.kubernetes.io/default-container: "kvnode"
       labels:
         app.kubernetes.io/component: "node"
         app.kubernetes.io/instance: "orders"

@@ -21,7 +21,11 @@ class LayoutTest {
   /** The prefixes that a package's imports may have. */
   private static final Map<String, List<String>> ALLOWED =
       Map.of(
-          "plan", List.of("java.util.", "dev.kvorum.operator.plan."),
+          "plan",
+              List.of(
+                  "java.util.",
+                  "dev.kvorum.operator.plan.",
+                  "dev.kvorum.operator.api.OperatorVersion"),
           "api",
               List.of(
                   "java.util.",

@@ -47,7 +47,7 @@ public record BackupLocation(
         @Pattern(BackupLocation.NAME)
         String serviceAccountName,
     @JsonPropertyDescription(
-            "The encryption that each upload asks the store for: AES256, aws:kms or aws:kms:dsse. Needs a backup image from 0.7.0 on. Without: the bucket's default.")
+            "The encryption that each upload asks the store for: AES256, aws:kms or aws:kms:dsse. Without: the bucket's default.")
         @Size(max = 12)
         @Pattern("^(AES256|aws:kms|aws:kms:dsse)$")
         String serverSideEncryption,

@@ -33,7 +33,7 @@ public record BackupSpec(
         String timeZone,
     @JsonPropertyDescription("How many verified backups stay.") @Default("14") Integer keep,
     @JsonPropertyDescription(
-            "The last backup of a dropped or replaced keyspace is deleted once it is this much older than all kept backups, as 30d. Needs a backup image from 0.6.0 on. Without: never.")
+            "The last backup of a dropped or replaced keyspace is deleted once it is this much older than all kept backups, as 30d. Without: never.")
         @Size(max = 5)
         String keepDropped,
     @JsonPropertyDescription(

@@ -45,55 +45,39 @@ import java.util.Map;
             + " 'finish-upgrade-after', 'sweep-interval', 'block-cache', 'write-buffers', 'allowed-origins',"
             + " 'tls-new-ca-delay', 'tls-old-ca-trust', 'slow-request', 'tracing-endpoint',"
             + " 'tracing-ratio', 'compare-interval', 'warm-up', 'auto-repair', 'background-rate',"
-            + " 'outage-limit'])",
+            + " 'outage-limit', 'upgrade-without'])",
     message =
         "config may set sync, sync-interval, request-timeout, drain-timeout, idle-timeout,"
             + " dead-after, finish-upgrade-after, sweep-interval, block-cache, write-buffers, allowed-origins,"
             + " tls-new-ca-delay, tls-old-ca-trust, slow-request, tracing-endpoint, tracing-ratio,"
-            + " compare-interval, warm-up, auto-repair, background-rate and outage-limit; the"
+            + " compare-interval, warm-up, auto-repair, background-rate, outage-limit and upgrade-without; the"
             + " rest is the operator's")
 @ValidationRule(
     value =
-        "!has(self.config) || !self.image.matches(':0[.]1[.]0(@|$)') ||"
-            + " !('idle-timeout' in self.config || 'allowed-origins' in self.config ||"
-            + " 'finish-upgrade-after' in self.config || 'sweep-interval' in self.config)",
+        "!has(self.config) || !('upgrade-without' in self.config) ||"
+            + " (self.config['upgrade-without'].matches('^[0-9]{1,2}(,[0-9]{1,2})*$') && !self.image.matches(':0[.][1-7][.]0(@|$)'))",
     message =
-        "config.idle-timeout, config.allowed-origins, config.sweep-interval and config.finish-upgrade-after need an image"
-            + " from 0.2.0 on: a node of 0.1.0 doesn't start with a setting that it doesn't know")
+        "config.upgrade-without must be ordinals with commas, in quotes, as '1,4', and needs an image from 0.8.0 on")
 @ValidationRule(
     value =
-        "!has(self.config) || !self.image.matches(':0[.][12][.]0(@|$)') ||"
-            + " !('slow-request' in self.config || 'tracing-endpoint' in self.config ||"
-            + " 'tracing-ratio' in self.config || 'compare-interval' in self.config ||"
-            + " 'warm-up' in self.config)",
-    message =
-        "config.slow-request, config.tracing-endpoint, config.tracing-ratio, config.compare-interval"
-            + " and config.warm-up need an image from 0.3.0 on: an older node doesn't start with a setting that it doesn't know")
-@ValidationRule(
-    value =
-        "!has(self.config) || !('auto-repair' in self.config) || (self.config['auto-repair'] in ['on', 'off'] &&"
-            + " !self.image.matches(':0[.][123][.]0(@|$)'))",
-    message =
-        "config.auto-repair must be 'on' or 'off', in quotes, and needs an image from 0.4.0 on")
+        "!has(self.config) || !('auto-repair' in self.config) || self.config['auto-repair'] in ['on', 'off']",
+    message = "config.auto-repair must be 'on' or 'off', in quotes")
 @ValidationRule(
     value =
         "!has(self.config) || !('background-rate' in self.config) ||"
-            + " (self.config['background-rate'].matches('^(auto|[1-9][0-9]{0,5}[MG]i)$') &&"
-            + " !self.image.matches(':0[.][1-4][.]0(@|$)'))",
-    message =
-        "config.background-rate must be auto or a size in Mi or Gi, as 50Mi, and needs an image from 0.5.0 on")
+            + " self.config['background-rate'].matches('^(auto|[1-9][0-9]{0,5}[MG]i)$')",
+    message = "config.background-rate must be auto or a size in Mi or Gi, as 50Mi")
 @ValidationRule(
     value =
-        "!has(self.config) || !('outage-limit' in self.config) || (!self.image.matches(':0[.][1-5][.]0(@|$)') &&"
-            + " (self.config['outage-limit'].matches('"
+        "!has(self.config) || !('outage-limit' in self.config) ||"
+            + " self.config['outage-limit'].matches('"
             + DurationFormat.DAYS_OF_A_YEAR
             + "') ||"
             + " (self.config['outage-limit'].matches('"
             + DurationFormat.GO
             + "') && duration(self.config['outage-limit']) >= duration('1m') &&"
-            + " duration(self.config['outage-limit']) <= duration('8760h'))))",
-    message =
-        "config.outage-limit must be a duration from a minute to a year, as 6h or 45d, and needs an image from 0.6.0 on")
+            + " duration(self.config['outage-limit']) <= duration('8760h'))",
+    message = "config.outage-limit must be a duration from a minute to a year, as 6h or 45d")
 @ValidationRule(
     value =
         "!has(self.config) || !('compare-interval' in self.config) ||"
@@ -200,15 +184,6 @@ import java.util.Map;
             + " false, or accept it with ingress.plain: true")
 @ValidationRule(
     value =
-        "!self.image.matches(':0[.]1[.]0(@|$)') || ((!has(self.tls) || self.tls.nodes =="
-            + " 'Disabled') && (!has(self.access) || self.access.mode == 'Open') &&"
-            + " (!has(self.config) || !('tls-new-ca-delay' in self.config ||"
-            + " 'tls-old-ca-trust' in self.config)))",
-    message =
-        "tls, access and config.tls-* need an image from 0.2.0 on: a node of 0.1.0"
-            + " doesn't start with them")
-@ValidationRule(
-    value =
         "!has(self.imageRegistry) ||"
             + " self.imageRegistry.matches('^[a-zA-Z0-9.-]+(:[0-9]+)?(/[a-z0-9._-]+)*$')",
     message =
@@ -244,9 +219,6 @@ import java.util.Map;
 @ValidationRule(
     value = "!has(self.restoreFrom) || has(self.restoreFrom.target) || has(self.backup)",
     message = "restoreFrom needs a target, or that of spec.backup")
-@ValidationRule(
-    value = "!has(self.restoreFrom) || !self.image.matches(':0[.][123][.]0(@|$)')",
-    message = "restoreFrom needs an image from 0.4.0 on: use a KVRestore with an older one")
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record KVClusterSpec(
     @JsonPropertyDescription("Nodes, each a pod with a volume. kubectl scale changes it.")

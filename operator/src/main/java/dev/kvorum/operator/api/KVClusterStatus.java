@@ -29,9 +29,7 @@ public record KVClusterStatus(
     @JsonPropertyDescription("The number of shards of the keyspace default.") Integer shardCount,
     @JsonPropertyDescription("How many shards each node leads, in the order of the nodes: 2/1/1.")
         String leaderSpread,
-    @JsonPropertyDescription(
-            "What may fail now while every shard goes on. Nodes report it from 0.3.0 on.")
-        SurvivalView survives,
+    @JsonPropertyDescription("What may fail now while every shard goes on.") SurvivalView survives,
     @JsonPropertyDescription("Of the nodes; more than one while an image is rolled out.")
         String version,
     @JsonPropertyDescription(

@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.api.model.Namespaced;
 import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.ShortNames;
 import io.fabric8.kubernetes.model.annotation.Version;
-import java.util.Optional;
 
 /** A keyspace of a cluster in the same namespace. {@code kubectl get kvks} lists them. */
 @Group(KVCluster.GROUP)
@@ -45,15 +44,6 @@ public final class KVKeyspace extends KvorumResource<KVKeyspaceSpec, KVKeyspaceS
   public String keyspace() {
     String name = getSpec().name();
     return name == null ? getMetadata().getName() : name;
-  }
-
-  /** The CRD of 0.5.0 takes any text for the cluster's name. */
-  @Override
-  public Optional<String> specProblem() {
-    return getSpec().cluster().matches(KVCluster.NAME)
-        ? super.specProblem()
-        : Optional.of(
-            "spec.cluster: \"%s\" can't be the name of a KVCluster".formatted(getSpec().cluster()));
   }
 
   @Override

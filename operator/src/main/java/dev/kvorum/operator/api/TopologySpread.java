@@ -15,8 +15,8 @@ public record TopologySpread(
         Boolean required,
     @JsonPropertyDescription(
             "Spread pods and the replicas of each shard over topology.kubernetes.io/zone, where"
-                + " Kubernetes nodes have that label. Without: as the cluster was created, which is"
-                + " true from operator 0.3.0 on.")
+                + " Kubernetes nodes have that label. Without: as the cluster was created, and"
+                + " true for a new one.")
         Boolean zones) {
 
   public static final String DEFAULT_KEY = "kubernetes.io/hostname";

@@ -141,7 +141,6 @@ public record BackupHistory(BackupStatus before, Optional<CronJob> cronJob, Back
                 .thenComparing(each -> each.result().size()));
   }
 
-  /** Empty for a CronJob of 0.2.0. */
   private Optional<String> target(JobState.Complete backup) {
     return jobs.runs().stream()
         .filter(run -> run.state().equals(backup))

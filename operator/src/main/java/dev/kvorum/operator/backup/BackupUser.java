@@ -7,19 +7,14 @@ import dev.kvorum.operator.api.KVUserSpec;
 import dev.kvorum.operator.model.BackupObjects;
 import dev.kvorum.operator.plan.Reason;
 import dev.kvorum.operator.plan.Step;
-import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
-import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.Comparator;
-import java.util.Map;
 import java.util.Optional;
 
 /**
- * Keeps the KVUser of a cluster's backups. It adopts the one that the chart of 0.2.0 made, with its
- * token. One that somebody else has applied is used as it is, and never deleted.
+ * Keeps the KVUser of a cluster's backups. One that somebody else has applied is used as it is, and
+ * never deleted.
  */
 public record BackupUser(KubernetesClient client, Applier applier, KVCluster cluster) {
 
@@ -33,10 +28,6 @@ public record BackupUser(KubernetesClient client, Applier applier, KVCluster clu
       return applier.apply(cluster, wanted);
     }
     KVUser user = found.get();
-    if (isOfTheChart(user)) {
-      adopt(user, wanted);
-      return applier.apply(cluster, wanted);
-    }
     if (isOwned(user)) {
       return applier.applyUnlessRecent(cluster, wanted).or(() -> refusal(user));
     }
@@ -77,25 +68,6 @@ public record BackupUser(KubernetesClient client, Applier applier, KVCluster clu
 
   private boolean isOwned(KVUser user) {
     return user.hasOwnerReferenceFor(cluster.getMetadata().getUid());
-  }
-
-  private boolean isOfTheChart(KVUser user) {
-    ObjectMeta metadata = user.getMetadata();
-    return metadata.getOwnerReferences().isEmpty()
-        && metadata.getName().equals(BackupObjects.userName(cluster))
-        && metadata.getLabels().getOrDefault("helm.sh/chart", "").matches("kvorum-[0-9].*");
-  }
-
-  private void adopt(KVUser user, KVUser wanted) {
-    Map<String, Object> metadata =
-        Map.of(
-            "resourceVersion", user.getMetadata().getResourceVersion(),
-            "ownerReferences", wanted.getMetadata().getOwnerReferences());
-    client
-        .resource(user)
-        .patch(
-            PatchContext.of(PatchType.JSON_MERGE),
-            Serialization.asJson(Map.of("metadata", metadata)));
   }
 
   private static Optional<Step.Refuse> refusal(KVUser user) {

@@ -10,7 +10,7 @@ import java.util.Objects;
 
 /**
  * What a container has left at its end: a JSON object from {@code kv backup}, or the end of the log
- * if it was killed or its image is older than 0.3.0.
+ * if it was killed.
  */
 record TerminationMessage(ContainerStateTerminated end) {
 

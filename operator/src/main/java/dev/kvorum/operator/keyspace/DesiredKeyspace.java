@@ -28,8 +28,8 @@ record DesiredKeyspace(String name, KeyspaceSettings body) {
         keyspace.keyspace(),
         new KeyspaceSettings(
             Optional.ofNullable(spec.shards()).filter(_ -> isSized),
-            Optional.ofNullable(spec.defaultTtl()).map(Durations::withOneUnit),
-            Optional.ofNullable(spec.history()).map(Durations::withOneUnit),
+            Optional.ofNullable(spec.defaultTtl()),
+            Optional.ofNullable(spec.history()),
             Optional.ofNullable(spec.historyKeeps())
                 .map(keeps -> keeps.name().toLowerCase(Locale.ROOT)),
             Optional.ofNullable(spec.quota()).map(Quantities::bytes),

@@ -62,7 +62,7 @@ final class KeyspaceDrop {
     if (!read.isSuccess()) {
       throw new IOException(read.why());
     }
-    // A restore changes the id, and 0.2.0 didn't always record it: then the settings must fit.
+    // A restore changes the id. If the status has another one, the settings must fit.
     KeyspaceInfo current = read.value();
     String id = current.id();
     if (!RecordedStatus.of(resource).id().equals(Optional.of(id))

@@ -108,10 +108,7 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
             .orElse(List.of()));
   }
 
-  /**
-   * Only an accepted resource gets the finalizer. The operator of 0.2.0 gave it to refused ones,
-   * too.
-   */
+  /** Only an accepted resource gets the finalizer. */
   private static void updateFinalizer(
       KVKeyspace keyspace, KeyspaceState state, Context<KVKeyspace> context) {
     boolean has = keyspace.hasFinalizer(FINALIZER);

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * What earlier reconciliations have written into a resource's status.
  *
  * @param id of the keyspace for which the resource was accepted. It stays while nodes don't answer
- *     or refuse a later change; the operator of 0.2.0 left it out then
+ *     or refuse a later change
  */
 record RecordedStatus(Optional<String> id, List<Condition> conditions) {
   static final String ACCEPTED = "Accepted";

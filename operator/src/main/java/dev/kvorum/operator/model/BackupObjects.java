@@ -12,10 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/**
- * The CronJobs and the user of {@code spec.backup}. Those of full backups have the names that the
- * chart and the samples of 0.2.0 gave them, so that a cluster never has two.
- */
+/** The CronJobs and the user of {@code spec.backup}. */
 public final class BackupObjects {
 
   /** The user's name in the cluster. */

@@ -3,6 +3,7 @@ package dev.kvorum.operator.model;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.operator.api.KVCluster;
+import dev.kvorum.operator.api.OperatorVersion;
 import dev.kvorum.operator.api.Storage.Retention;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
@@ -40,6 +41,9 @@ public final class BootstrapRecordObject {
             .withLabels(ObjectNames.labels(name))
             .addToAnnotations(PruneProtection.missingFrom(Map.of()))
             .addToAnnotations(ObjectNames.NODES_ANNOTATION, String.valueOf(founders.size()))
+            // Nodes may report level 1 in their first seconds, as those of an older cluster do.
+            .addToAnnotations(
+                ObjectNames.LEVEL_ANNOTATION, String.valueOf(OperatorVersion.OLDEST_LEVEL))
             .endMetadata()
             .withImmutable(true)
             .addToData(ObjectNames.RECORD_KEY, json(cluster, founders));

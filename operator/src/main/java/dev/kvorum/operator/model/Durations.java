@@ -6,8 +6,9 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 
 /**
- * Converts durations to a whole number with one unit: {@code 1h30m} becomes {@code 90m}. Nodes
- * before 0.3.0 parse nothing else. A text that is no duration stays as it is.
+ * Converts durations to a whole number with one unit: {@code 1h30m} becomes {@code 90m}. The digest
+ * of existing pods and the intervals of Prometheus depend on this form. A text that is no duration
+ * stays as it is.
  */
 public final class Durations {
 

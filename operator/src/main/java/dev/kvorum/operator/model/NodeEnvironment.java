@@ -34,7 +34,7 @@ final class NodeEnvironment {
         .toList();
   }
 
-  /** The values of {@code spec.config} as nodes of all versions parse them. */
+  /** The values of {@code spec.config} as pods and their digest have them. */
   static SortedMap<String, String> settings(KVClusterSpec spec) {
     SortedMap<String, String> settings = new TreeMap<>(spec.config());
     settings.replaceAll((_, value) -> Durations.withOneUnit(value));

@@ -23,7 +23,6 @@ import java.util.TreeMap;
  */
 final class NodePod {
 
-  static final String CONTAINER = "kvnode";
   static final String DATA = "/data";
 
   private static final Quantity MEMORY_LIMIT = new Quantity("1Gi");
@@ -70,14 +69,19 @@ final class NodePod {
             .addAllToVolumes(PodSecuritySettings.volumes(cluster))
             .endSpec()
             .build();
-    return PodSettings.forNode(spec, template);
+    PodTemplateSpec pod = PodSettings.forNode(spec, template);
+    // Otherwise kubectl exec and kubectl logs choose a sidecar that a webhook has put first.
+    pod.getMetadata()
+        .getAnnotations()
+        .putIfAbsent("kubectl.kubernetes.io/default-container", ObjectNames.CONTAINER);
+    return pod;
   }
 
   private static Container container(KVCluster cluster) {
     String name = cluster.getMetadata().getName();
     KVClusterSpec spec = cluster.getSpec();
     return new ContainerBuilder()
-        .withName(CONTAINER)
+        .withName(ObjectNames.CONTAINER)
         .withImage(spec.image())
         .withEnv(environment(name))
         .addAllToEnv(NodeEnvironment.of(spec))

@@ -24,6 +24,12 @@ public final class ObjectNames {
   /** The journal at the bootstrap record: the ordinal that the operator drains. */
   public static final String DRAINING_ANNOTATION = "kvorum.dev/draining";
 
+  /** On the bootstrap record: the cluster's feature level, for times when no node answers. */
+  public static final String LEVEL_ANNOTATION = "kvorum.dev/feature-level";
+
+  /** The node's container in its pod. */
+  public static final String CONTAINER = "kvnode";
+
   /** At the bootstrap record of a cluster that was created to spread over zones. */
   public static final String ZONES_ANNOTATION = "kvorum.dev/zones";
 

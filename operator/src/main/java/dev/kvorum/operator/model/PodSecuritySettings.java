@@ -18,10 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * Writes {@link NodeSecurity} into a pod, and reads it from one. The defaults add nothing, since
- * older nodes refuse variables that they don't know.
- */
+/** Writes {@link NodeSecurity} into a pod, and reads it from one. The defaults add nothing. */
 public final class PodSecuritySettings {
 
   private static final String NODES = "KVORUM_TLS_NODES";
@@ -58,7 +55,7 @@ public final class PodSecuritySettings {
 
   private static Optional<String> setting(PodSpec pod, String variable) {
     return pod.getContainers().stream()
-        .filter(container -> container.getName().equals(NodePod.CONTAINER))
+        .filter(container -> container.getName().equals(ObjectNames.CONTAINER))
         .flatMap(container -> container.getEnv().stream())
         .filter(each -> each.getName().equals(variable))
         .map(each -> each.getValue().toUpperCase(Locale.ROOT))

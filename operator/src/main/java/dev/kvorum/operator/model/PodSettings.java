@@ -113,7 +113,8 @@ public final class PodSettings {
     return container.build();
   }
 
-  private static String image(KVClusterSpec spec, String image) {
+  /** The image with {@code spec.imageRegistry} applied. */
+  public static String image(KVClusterSpec spec, String image) {
     return spec.imageRegistry() != null && image.startsWith(DEFAULT_REGISTRY)
         ? spec.imageRegistry() + "/" + image.substring(DEFAULT_REGISTRY.length())
         : image;

@@ -8,15 +8,11 @@ import java.util.Optional;
 /**
  * What {@code kubectl rollout restart} asks for. The command writes the time into an annotation of
  * the pod template, which each new pod inherits. A pod without that time awaits its restart.
- *
- * <p>The operator of 0.2.0 ignored the command, and its annotation may be months old. So the
- * StatefulSet records the time that it had when a later operator first applied it, and that time
- * asks for nothing.
  */
 public final class RestartRequest {
 
   private static final String RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
-  private static final String IGNORED = "kvorum.dev/ignored-restart";
+
   private static final String NONE = "none";
 
   private RestartRequest() {}
@@ -24,9 +20,7 @@ public final class RestartRequest {
   /** Whether a restart was asked for after this pod was created. */
   public static boolean isPending(StatefulSet set, Pod pod) {
     String asked = restartedAt(template(set));
-    return !asked.equals(NONE)
-        && !asked.equals(ignored(set))
-        && !asked.equals(restartedAt(pod.getMetadata()));
+    return !asked.equals(NONE) && !asked.equals(restartedAt(pod.getMetadata()));
   }
 
   /**
@@ -34,14 +28,7 @@ public final class RestartRequest {
    *
    * @param seen empty if there is none
    */
-  public static StatefulSet carryOver(Optional<StatefulSet> seen, StatefulSet wanted) {
-    var set =
-        wanted
-            .edit()
-            .editMetadata()
-            .addToAnnotations(IGNORED, seen.map(RestartRequest::ignored).orElse(NONE))
-            .endMetadata()
-            .build();
+  public static StatefulSet carryOver(Optional<StatefulSet> seen, StatefulSet set) {
     // If spec.pod.annotations has the annotation too, the apply would take the command back.
     seen.map(RestartRequest::template)
         .filter(before -> digest(before).equals(digest(template(set))))
@@ -51,16 +38,10 @@ public final class RestartRequest {
     return set;
   }
 
-  private static String ignored(StatefulSet set) {
-    return annotation(set.getMetadata(), IGNORED).orElseGet(() -> restartedAt(template(set)));
-  }
-
   private static String restartedAt(ObjectMeta metadata) {
-    return annotation(metadata, RESTARTED_AT).orElse(NONE);
-  }
-
-  private static Optional<String> annotation(ObjectMeta metadata, String name) {
-    return Optional.ofNullable(metadata.getAnnotations()).map(all -> all.get(name));
+    return Optional.ofNullable(metadata.getAnnotations())
+        .map(all -> all.get(RESTARTED_AT))
+        .orElse(NONE);
   }
 
   private static Optional<String> digest(ObjectMeta template) {

@@ -29,12 +29,6 @@ public record AdminResponse<A>(int status, JsonNode body, Class<A> type) {
         || status == HttpURLConnection.HTTP_CONFLICT;
   }
 
-  /** Whether the node's build, or the cluster's feature level, lacks what was asked for. */
-  public boolean isNotAvailable() {
-    return status == HttpURLConnection.HTTP_NOT_IMPLEMENTED
-        || as(AdminProblem.class).type().endsWith("path-not-found");
-  }
-
   /** The node's reasons for refusing the request. */
   public String why() {
     List<String> reasons = as(StopPermit.class).reasons();

@@ -23,7 +23,7 @@ public final class ClusterNodes {
     this.endpoints = new AdminEndpoints(client);
   }
 
-  /** Throws {@link IOException} if no node answers. */
+  /** Throws {@link IOException} if no node answers, or the cluster is below the floor. */
   public <A> AdminResponse<A> ask(KVCluster cluster, AdminRequest<A> request) throws IOException {
     return ask(cluster, pods(cluster), request);
   }
@@ -31,6 +31,11 @@ public final class ClusterNodes {
   /** For several requests, with the result of {@link #pods}. */
   public <A> AdminResponse<A> ask(KVCluster cluster, List<Pod> pods, AdminRequest<A> request)
       throws IOException {
+    if (FloorReader.isBelowByStatus(cluster)) {
+      throw new IOException(
+          "the operator leaves the cluster alone until it is upgraded: see the status of KVCluster "
+              + cluster.getMetadata().getName());
+    }
     IOException last = new IOException("no node runs");
     for (Pod pod : pods) {
       try {

@@ -24,9 +24,6 @@ public final class ClusterResponse {
 
   private static final String KEYSPACE = "default";
 
-  /** Nodes tell this reason only as text, which released versions can't change any more. */
-  private static final String WAITS_FOR_CLOCKS = "its time has to come close to its neighbour's";
-
   private ClusterResponse() {}
 
   public static NodeStatus nodeStatus(StatusInfo status) {
@@ -58,16 +55,7 @@ public final class ClusterResponse {
         info.permit().map(ClusterInfo.Permit::node),
         info.operations().stream().map(operation -> operation(operation, pods)).toList(),
         info.operations().stream().anyMatch(OperationInfo::isReshard),
-        info.operations().stream().allMatch(operation -> isStalled(operation, info)),
         info.waiting().stream().map(OperationInfo.Waiting::why).toList());
-  }
-
-  /** While a node has the permit to stop, the cluster tells no other reason to wait. */
-  private static boolean isStalled(OperationInfo operation, ClusterInfo info) {
-    return operation.isReshard()
-        && (info.permit().isPresent()
-            || operation.waiting().orElse(List.of()).stream()
-                .anyMatch(each -> each.why().contains(WAITS_FOR_CLOCKS)));
   }
 
   /** How many shards the keyspace has now. */

@@ -127,6 +127,14 @@ public final class Observer {
     SortedMap<Integer, ClusterInfo> clusters =
         NodePoll.of(admin, joined, AdminRoutes.CLUSTER.of()).answers();
     Optional<Integer> best = best(clusters);
+    joined.keySet().retainAll(best.stream().toList());
+    var floor =
+        new FloorReader(
+            record,
+            pods,
+            statuses,
+            clusters,
+            NodePoll.of(admin, joined, AdminRoutes.UPGRADE.of()).answers());
     boolean shouldAnswer = record.isPresent() && !cluster.getSpec().hibernate();
     Optional<List<NodeWarning>> warningsWithoutContact =
         shouldAnswer ? Optional.empty() : Optional.of(List.of());
@@ -138,7 +146,8 @@ public final class Observer {
             volumes(claims, cluster.getSpec().storage().size()),
             states(set.filter(each -> isOf(cluster, each)), pods, statuses),
             set.map(each -> unmade(name, each, pods)).orElse(Collections.emptySortedMap()),
-            best.map(clusters::get).map(info -> ClusterResponse.cluster(name, info)));
+            best.map(clusters::get).map(info -> ClusterResponse.cluster(name, info)),
+            floor.floor(cluster, set));
     return new Observation(
         observedState,
         set,
@@ -148,6 +157,7 @@ public final class Observer {
         statuses,
         best.map(clusters::get),
         best.map(running::get),
+        floor.level(),
         unverified,
         best.isEmpty()
             ? warningsWithoutContact

@@ -23,9 +23,6 @@ import java.util.stream.Collectors;
 final class WarningReader {
   private static final Logger LOG = System.getLogger(WarningReader.class.getName());
 
-  /** A node before 0.3.0 has no warnings, and knows neither the parameter nor the path. */
-  private static final Set<Integer> STATUSES_OF_OLD_NODES = Set.of(400, 404);
-
   /** After a longer gap the cluster may be deleted, or its warnings may have ended meanwhile. */
   private static final Duration GAP_MAX = Duration.ofMinutes(2);
 
@@ -52,9 +49,6 @@ final class WarningReader {
     try {
       AdminResponse<WarningList> answer =
           admin.send(node, AdminRoutes.OVERVIEW.of().withParameter("since", "now"));
-      if (STATUSES_OF_OLD_NODES.contains(answer.status())) {
-        return Optional.of(List.of());
-      }
       if (!answer.isSuccess()) {
         throw new IOException(answer.why());
       }

@@ -102,7 +102,7 @@ final class FormationPlanner {
     return founders;
   }
 
-  private static Optional<Step> data(DesiredState desiredState, ObservedState seen) {
+  static Optional<Step> data(DesiredState desiredState, ObservedState seen) {
     return seen.pods().entrySet().stream()
         .filter(each -> each.getValue().hasJoinedCluster())
         .findFirst()

@@ -25,13 +25,9 @@ final class HealthGate {
 
   /**
    * The first disturbance that keeps the node with this ordinal from being restarted or drained.
-   *
-   * <p>A stalled reshard doesn't count. Below feature level 6 a merge may wait for months, and the
-   * upgrade that ends this wait needs each node to be restarted or removed.
    */
   static Optional<Step.Wait> disturbedExcept(ClusterHealth clusterHealth, int ordinal) {
-    return disturbedNode(clusterHealth, OptionalInt.of(ordinal))
-        .or(() -> reshaping(clusterHealth).filter(_ -> !clusterHealth.cluster().stalled()));
+    return disturbedNode(clusterHealth, OptionalInt.of(ordinal)).or(() -> reshaping(clusterHealth));
   }
 
   /** The first disturbance of any node, without counting replicas that move. */

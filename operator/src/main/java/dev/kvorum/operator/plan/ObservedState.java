@@ -15,6 +15,7 @@ import java.util.TreeMap;
  * @param statefulSetReplicas the replicas of the StatefulSet; empty: there is no StatefulSet
  * @param creationFailures why missing pods couldn't be created
  * @param cluster the cluster as its nodes report it; empty: none of its nodes answered
+ * @param floor whether the cluster is too old for this operator
  */
 public record ObservedState(
     Optional<Journal> journal,
@@ -22,7 +23,8 @@ public record ObservedState(
     SortedMap<Integer, Volume> volumes,
     SortedMap<Integer, Pod> pods,
     SortedMap<Integer, String> creationFailures,
-    Optional<Cluster> cluster) {
+    Optional<Cluster> cluster,
+    Floor floor) {
 
   public ObservedState {
     volumes = Collections.unmodifiableSortedMap(new TreeMap<>(volumes));
@@ -30,14 +32,21 @@ public record ObservedState(
     creationFailures = Collections.unmodifiableSortedMap(new TreeMap<>(creationFailures));
   }
 
-  /** Without pods that couldn't be created. */
+  /** Without pods that couldn't be created, and not below the floor. */
   public ObservedState(
       Optional<Journal> journal,
       OptionalInt statefulSetReplicas,
       SortedMap<Integer, Volume> volumes,
       SortedMap<Integer, Pod> pods,
       Optional<Cluster> cluster) {
-    this(journal, statefulSetReplicas, volumes, pods, Collections.emptySortedMap(), cluster);
+    this(
+        journal,
+        statefulSetReplicas,
+        volumes,
+        pods,
+        Collections.emptySortedMap(),
+        cluster,
+        Floor.REACHED);
   }
 
   /** The reason why a pod doesn't run or can't be created. */
@@ -102,6 +111,26 @@ public record ObservedState(
     public Journal {
       founders = Set.copyOf(founders);
     }
+  }
+
+  /**
+   * @param request the release that the user asks to start after a stop of all pods
+   * @param olderImage the release of {@code spec.image}, if it is known to be before the operator's
+   */
+  public record Floor(Standing standing, Optional<String> request, Optional<String> olderImage) {
+    static final Floor REACHED = new Floor(Standing.REACHED, Optional.empty(), Optional.empty());
+  }
+
+  /** Where a cluster's feature level is, compared with the floor. */
+  public enum Standing {
+    /** At the floor or above, or the cluster isn't formed yet. */
+    REACHED,
+    /** A node reports a lower level now. */
+    BELOW,
+    /** No node reports the level now, and the last one that did has reported a lower level. */
+    WAS_BELOW,
+    /** No node has ever reported the level to this operator. */
+    UNKNOWN
   }
 
   /**
@@ -218,7 +247,7 @@ public record ObservedState(
    * The status that a node reports.
    *
    * @param emptyDisk whether it has never belonged to a cluster
-   * @param replicasMax how many replicas its heap holds; nodes before 0.3.0 don't say
+   * @param replicasMax how many replicas its heap holds
    * @param detail what a node that isn't ready waits for
    */
   public record NodeStatus(
@@ -239,8 +268,6 @@ public record ObservedState(
    * @param permit the node that may be stopped now
    * @param running descriptions of the operations that run
    * @param resharding whether one of them changes the number of shards
-   * @param stalled whether all of them are reshards that wait for their shards' clocks, or for the
-   *     end of the permit
    * @param waiting the cluster's own reasons to wait
    */
   public record Cluster(
@@ -254,7 +281,6 @@ public record ObservedState(
       Optional<String> permit,
       List<String> running,
       boolean resharding,
-      boolean stalled,
       List<String> waiting) {
 
     public Cluster {

@@ -16,7 +16,8 @@ public final class Planner {
     if (desiredState.pause()) {
       return new Step.Wait(Reason.PAUSED, "spec.pause is true");
     }
-    return InitialStart.of(desiredState, seen)
+    return OlderCluster.next(desiredState, seen)
+        .or(() -> InitialStart.of(desiredState, seen))
         .or(() -> VolumeGrowth.grow(desiredState, seen))
         .or(() -> VolumeGrowth.cancelGrowth(desiredState, seen))
         .or(() -> PodRepair.repair(desiredState, seen))

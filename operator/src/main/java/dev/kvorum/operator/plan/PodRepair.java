@@ -136,7 +136,7 @@ final class PodRepair {
   }
 
   /** Refuses to go on if the volumes of most nodes are lost, also if another node still answers. */
-  private static Optional<Step> quorumLost(DesiredState desiredState, ObservedState seen) {
+  static Optional<Step> quorumLost(DesiredState desiredState, ObservedState seen) {
     int nodes = seen.journal().orElseThrow().nodes();
     List<String> emptyClaims = emptyClaims(desiredState, seen);
     return 2 * emptyClaims.size() > nodes

@@ -44,11 +44,13 @@ public enum Reason {
   DATA_GONE("DataGone"),
   /** So many volumes are empty that no quorum is left. */
   QUORUM_LOST("QuorumLost"),
+  /** The cluster's feature level is too low for this operator. */
+  BELOW_FLOOR("BelowFloor"),
   /** The cluster was created with another engine than the spec has. */
   SPEC_DIFFERS("SpecDiffers"),
   /** The nodes refuse {@code spec.shards}, as when their heaps can't hold so many. */
   SHARDS_REFUSED("ShardsRefused"),
-  /** The nodes refuse {@code spec.replicationFactor}, as before their upgrade is finished. */
+  /** The nodes refuse {@code spec.replicationFactor}. */
   REPLICATION_REFUSED("ReplicationRefused"),
   /** No pod runs in one of {@code spec.leaderZones}. */
   NO_NODE_IN_ZONE("NoNodeInZone"),
@@ -66,8 +68,6 @@ public enum Reason {
   /** That backup can't be found or restored. The operator tries again. */
   RESTORE_FAILED("RestoreFailed"),
 
-  /** The chart has set {@code spec.backup}, and the resource lacks it. */
-  FIELD_DROPPED("FieldDropped"),
   /** The nodes' certificate is missing, or no node could start with it. */
   CERTIFICATE_UNUSABLE("CertificateUnusable"),
   /** The operator couldn't issue or renew the nodes' certificate. */

@@ -22,6 +22,9 @@ public sealed interface Step {
   /** Write the number of nodes to the journal unless it is 0, then to the StatefulSet. */
   record Scale(int nodes, String because) implements Step {}
 
+  /** Write the number of nodes to the StatefulSet, and leave its pod template as it is. */
+  record ScaleUnchanged(int nodes, String because) implements Step {}
+
   /**
    * Create the bootstrap record, which forms the cluster, unless there is one.
    *

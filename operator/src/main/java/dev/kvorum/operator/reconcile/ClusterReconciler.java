@@ -18,6 +18,8 @@ import dev.kvorum.operator.observe.SecurityRolloutReader;
 import dev.kvorum.operator.plan.DataOwner;
 import dev.kvorum.operator.plan.DesiredState;
 import dev.kvorum.operator.plan.Evictions;
+import dev.kvorum.operator.plan.ObservedState;
+import dev.kvorum.operator.plan.OlderCluster;
 import dev.kvorum.operator.plan.Planner;
 import dev.kvorum.operator.plan.Reason;
 import dev.kvorum.operator.plan.Step;
@@ -203,7 +205,13 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
     StepSecurity stage = new StepSecurity(cluster, rollout, certificate);
     DesiredState desiredState = DesiredStates.of(stage.forPods());
     StepOutcome stepOutcome = conflict.orElseGet(() -> step(stage, desiredState, observation));
-    if (conflict.isEmpty() && !desiredState.pause()) {
+    if (conflict.isEmpty() && observation.record().isPresent()) {
+      observation
+          .level()
+          .ifPresent(level -> new JournalWriter(client).level(observation.record().get(), level));
+    }
+    boolean isManaged = conflict.isEmpty() && observation.isManaged(cluster);
+    if (isManaged) {
       stepOutcome = withInitialRestore(stage.forJobs(), observation, stepOutcome);
     }
     BackupReport backups = scheduledBackups.reconcile(stage.forJobs(), observation, Instant.now());
@@ -215,9 +223,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
     security
         .expiring(Instant.now())
         .ifPresent(warning -> eventPublisher.warn(cluster, "CertificateExpiring", warning));
-    if (conflict.isEmpty()
-        && !desiredState.pause()
-        && rollout.wanted().access() != Access.Mode.OPEN) {
+    if (isManaged && rollout.wanted().access() != Access.Mode.OPEN) {
       observation.contact().ifPresent(node -> orphanedUsers.remove(cluster, node));
     }
     metrics.reconciled(stepOutcome, System.nanoTime() - begun);
@@ -296,7 +302,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
       dataRetention.updateOwners(cluster, observation);
       observation.record().ifPresent(dataRetention::protectFromPruning);
       Optional<Step.Refuse> refused =
-          desiredState.pause() ? Optional.empty() : needed(stage, step, observation);
+          desiredState.pause() ? Optional.empty() : needed(stage, desiredState, step, observation);
       if (refused.isPresent()) {
         return StepOutcome.refused(refused.get()).withUnmet(unmet);
       }
@@ -310,7 +316,7 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
                   String.valueOf(e.getMessage()));
       return stepOutcome.withUnmet(unmet);
     }
-    if (!desiredState.pause()) {
+    if (observation.isManaged(cluster)) {
       unmet.addAll(optionalObjects.reconcile(stage.forServices()));
       topology.reconcile(cluster, observation).ifPresent(unmet::add);
       optionalObjects.commonMetadata(stage.cluster(), observation).ifPresent(unmet::add);
@@ -320,7 +326,12 @@ public final class ClusterReconciler implements Reconciler<KVCluster> {
   }
 
   /** Applies the objects without which pods can't run. If one is refused, no step is taken. */
-  private Optional<Step.Refuse> needed(StepSecurity stage, Step step, Observation observation) {
+  private Optional<Step.Refuse> needed(
+      StepSecurity stage, DesiredState desiredState, Step step, Observation observation) {
+    ObservedState seen = observation.observed();
+    if (OlderCluster.isHeld(seen) && !OlderCluster.isUpgrading(desiredState, seen)) {
+      return Optional.empty();
+    }
     KVCluster cluster = stage.forServices();
     return SupportingObjects.needed(cluster).stream()
         .flatMap(each -> serverSideApply.applyUnlessRecent(cluster, each).stream())

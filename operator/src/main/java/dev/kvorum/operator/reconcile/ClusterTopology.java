@@ -23,7 +23,7 @@ import java.util.TreeMap;
 
 /**
  * Tells a cluster the zone of each of its machines, which its nodes may not read, and whether to
- * spread replicas over them. A cluster below feature level 3 gets that after its upgrade.
+ * spread replicas over them.
  */
 final class ClusterTopology {
   private static final Logger LOG = System.getLogger(ClusterTopology.class.getName());
@@ -80,7 +80,7 @@ final class ClusterTopology {
 
   private Optional<Step.Refuse> send(Topology wanted, AdminEndpoint contact) throws IOException {
     AdminResponse<?> answer = admin.send(contact, AdminRoutes.SET_TOPOLOGY.with(wanted));
-    if (answer.isSuccess() || answer.isNotAvailable()) {
+    if (answer.isSuccess()) {
       return Optional.empty();
     }
     if (answer.isRefusal() && wanted.spreadOverZones()) {

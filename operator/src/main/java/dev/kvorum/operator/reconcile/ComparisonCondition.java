@@ -29,9 +29,7 @@ final class ComparisonCondition {
       return metadata.condition(TYPE, true, "Equal", "all replicas have the same data");
     }
     String reason =
-        comparison
-            .flatMap(ComparisonInfo::reason)
-            .orElse("replicas are compared once the upgrade to 0.3.0 is finished");
+        comparison.flatMap(ComparisonInfo::reason).orElse("the nodes report no comparison");
     return comparison.filter(ComparisonInfo::isDifferent).isPresent()
         ? metadata.condition(
             TYPE, false, "Different", reason + ": " + suspects(name, cluster.get()))

@@ -61,7 +61,7 @@ final class DataRetention {
         .forEach(object -> updateOwners(cluster, object, false));
   }
 
-  /** For a record of an earlier operator, or one that was restored by hand. */
+  /** For a record that lacks the annotations, as after a restore by hand. */
   void protectFromPruning(ConfigMap record) {
     var missing = PruneProtection.missingFrom(record.getMetadata().getAnnotations());
     if (!missing.isEmpty()) {

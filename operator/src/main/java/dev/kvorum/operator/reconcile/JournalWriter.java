@@ -34,6 +34,14 @@ final class JournalWriter {
         ordinal.isPresent() ? String.valueOf(ordinal.getAsInt()) : null);
   }
 
+  /** A step may have changed the record since it was observed, so only its uid must be the same. */
+  void level(ConfigMap record, int level) {
+    var note = Map.of(ObjectNames.LEVEL_ANNOTATION, String.valueOf(level));
+    if (!record.getMetadata().getAnnotations().entrySet().containsAll(note.entrySet())) {
+      patch(record, Map.of("uid", record.getMetadata().getUid(), "annotations", note));
+    }
+  }
+
   void initialBackup(ConfigMap record, String id, String source) {
     annotate(
         record, Map.of(ObjectNames.BACKUP_ANNOTATION, id, ObjectNames.SOURCE_ANNOTATION, source));
@@ -51,13 +59,13 @@ final class JournalWriter {
   }
 
   private void annotate(ConfigMap record, Map<String, String> annotations) {
+    String version = record.getMetadata().getResourceVersion();
+    patch(record, Map.of("resourceVersion", version, "annotations", annotations));
+  }
+
+  private void patch(ConfigMap record, Map<String, Object> changes) {
     var metadata = record.getMetadata();
-    String patch =
-        Serialization.asJson(
-            Map.of(
-                "metadata",
-                Map.of(
-                    "resourceVersion", metadata.getResourceVersion(), "annotations", annotations)));
+    String patch = Serialization.asJson(Map.of("metadata", changes));
     client
         .configMaps()
         .inNamespace(metadata.getNamespace())

@@ -20,7 +20,6 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Tells a cluster where {@code spec.leaderZones} wants its leaders. The zone that a node knows is
@@ -30,9 +29,6 @@ import java.util.Set;
 final class LeaderZones {
 
   private static final Logger LOG = System.getLogger(LeaderZones.class.getName());
-
-  /** The answers of a cluster that is too old, or whose upgrade is not finished. */
-  private static final Set<Integer> UNSUPPORTED_STATUSES = Set.of(404, 501);
 
   private final MachineZones machineZones;
   private final NodeAdminClient admin;
@@ -75,10 +71,6 @@ final class LeaderZones {
     if (!wanted.equals(observed.leaderZones())) {
       AdminResponse<?> answer =
           admin.send(contact, AdminRoutes.SET_LEADER_ZONES.with(new PreferredZones(wanted)));
-      if (UNSUPPORTED_STATUSES.contains(answer.status())) {
-        return unmet(
-            Reason.APPLY_REFUSED, "it needs a finished upgrade to 0.2.0 or later: " + answer.why());
-      }
       if (!answer.isSuccess()) {
         throw new IOException(answer.why());
       }

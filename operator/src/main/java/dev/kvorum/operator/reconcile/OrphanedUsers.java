@@ -86,7 +86,7 @@ final class OrphanedUsers {
 
   private Set<String> usersWithOperatorToken(AdminEndpoint node) throws IOException {
     AdminResponse<UserList> answer = admin.send(node, AdminRoutes.USERS.of());
-    if (!answer.isSuccess() && !answer.isNotAvailable()) {
+    if (!answer.isSuccess()) {
       throw new IOException(answer.why());
     }
     Set<String> users = new TreeSet<>();

@@ -1,7 +1,6 @@
 package dev.kvorum.operator.reconcile;
 
 import dev.kvorum.operator.api.BackupStatus;
-import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVClusterStatus;
 import dev.kvorum.operator.backup.Applier;
@@ -32,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 /** Reconciles {@code spec.backup}. Its failures are reported, and block no step. */
 record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher events) {
 
-  /** The chart repeats {@code spec.backup} here, where an old CRD can't drop it. */
-  static final String CHART_ANNOTATION = "kvorum.dev/backup-by-chart";
-
   /**
    * @param cluster with the settings of TLS and access that Jobs need now
    */
@@ -47,7 +43,7 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
       report =
           before.isPresent()
               ? keep(cluster, before.get(), observation, metadata)
-              : remove(cluster, metadata);
+              : remove(cluster, observation);
     } catch (KubernetesClientException e) {
       report = BackupReport.refused(before, refusal(e), metadata);
     }
@@ -101,9 +97,9 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
     warnOfFindings(cluster, history, status);
     try {
       Optional<Step.Refuse> refused =
-          cluster.getSpec().pause()
-              ? Optional.empty()
-              : apply(cluster, history, increments, observation);
+          observation.isManaged(cluster)
+              ? apply(cluster, history, increments, observation)
+              : Optional.empty();
       if (refused.isPresent()) {
         return BackupReport.refused(Optional.of(status), refused.get(), metadata);
       }
@@ -224,34 +220,15 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
     }
   }
 
-  private BackupReport remove(KVCluster cluster, ConditionMetadata metadata) {
-    try {
-      if (!cluster.getSpec().pause()) {
-        cronJob(cluster, Purpose.BACKUP).remove();
-        if (cluster.getStatus() != null && cluster.getStatus().backup() != null) {
-          cronJob(cluster, Purpose.INCREMENT).remove();
-        }
-        new BackupUser(client, applier, cluster).remove();
+  private BackupReport remove(KVCluster cluster, Observation observation) {
+    if (observation.isManaged(cluster)) {
+      cronJob(cluster, Purpose.BACKUP).remove();
+      if (cluster.getStatus() != null && cluster.getStatus().backup() != null) {
+        cronJob(cluster, Purpose.INCREMENT).remove();
       }
-    } catch (KubernetesClientException e) {
-      // The roles of 0.2.0 forbid these reads, and a cluster without backups doesn't need them.
-      if (HasConditions.find(cluster.getStatus(), BackupReport.CONDITION).isPresent()) {
-        throw e;
-      }
+      new BackupUser(client, applier, cluster).remove();
     }
-    String dropped = cluster.getMetadata().getAnnotations().get(CHART_ANNOTATION);
-    if (dropped == null) {
-      return BackupReport.NONE;
-    }
-    String advice =
-        "the chart has set spec.backup, but the resource lacks it, as happens with an old CRD. If backups are to be off, remove the annotation %s. Otherwise apply the CRD, then: kubectl -n %s patch kv %s --type merge -p '{\"spec\":{\"backup\":%s}}'"
-            .formatted(
-                CHART_ANNOTATION,
-                cluster.getMetadata().getNamespace(),
-                cluster.getMetadata().getName(),
-                dropped);
-    return BackupReport.refused(
-        Optional.empty(), new Step.Refuse(Reason.FIELD_DROPPED, advice), metadata);
+    return BackupReport.NONE;
   }
 
   private static Step.Refuse refusal(KubernetesClientException e) {

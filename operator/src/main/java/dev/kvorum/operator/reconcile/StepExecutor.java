@@ -2,10 +2,8 @@ package dev.kvorum.operator.reconcile;
 
 import dev.kvorum.client.admin.AdminBodies.KeyspaceSettings;
 import dev.kvorum.client.admin.AdminRoutes;
-import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.BootstrapRecordObject;
-import dev.kvorum.operator.model.DefaultContainer;
 import dev.kvorum.operator.model.NodeStatefulSet;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.model.RestartRequest;
@@ -26,7 +24,11 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -66,6 +68,7 @@ final class StepExecutor {
         case Step.Wait wait -> StepOutcome.waiting(wait.reason(), wait.because());
         case Step.Refuse refuse -> StepOutcome.refused(refuse);
         case Step.Scale scale -> scale(scale, cluster, observation);
+        case Step.ScaleUnchanged scale -> scaleUnchanged(scale, observation.set().orElseThrow());
         case Step.Bootstrap bootstrap -> bootstrap(bootstrap, cluster, observation);
         case Step.Grow grow -> grow(grow, cluster, observation);
         case Step.CancelGrowth cancel -> cancel(cancel, cluster, observation);
@@ -93,12 +96,8 @@ final class StepExecutor {
   /** Updates the StatefulSet's pod template, and keeps its observed number of replicas. */
   Optional<Step.Refuse> refresh(KVCluster cluster, StatefulSet set) {
     StatefulSet wanted = NodeStatefulSet.of(cluster, set.getSpec().getReplicas(), claimSize(set));
-    return serverSideApply.applyUnlessRecent(cluster, succeeding(Optional.of(set), wanted), set);
-  }
-
-  /** Adds the parts of a StatefulSet that depend on the existing one. */
-  private static StatefulSet succeeding(Optional<StatefulSet> seen, StatefulSet wanted) {
-    return DefaultContainer.addTo(seen, RestartRequest.carryOver(seen, wanted));
+    return serverSideApply.applyUnlessRecent(
+        cluster, RestartRequest.carryOver(Optional.of(set), wanted), set);
   }
 
   private StepOutcome scale(Step.Scale step, KVCluster cluster, Observation observation) {
@@ -115,12 +114,24 @@ final class StepExecutor {
             .map(StepExecutor::claimSize)
             .orElse(new Quantity(cluster.getSpec().storage().size()));
     StatefulSet set =
-        succeeding(observation.set(), NodeStatefulSet.of(cluster, step.nodes(), size));
+        RestartRequest.carryOver(
+            observation.set(), NodeStatefulSet.of(cluster, step.nodes(), size));
     observation.set().ifPresent(seen -> ServerSideApply.setPreconditions(seen, set));
     return serverSideApply
         .apply(cluster, set)
         .map(StepOutcome::refused)
         .orElseGet(() -> StepOutcome.done(step));
+  }
+
+  private StepOutcome scaleUnchanged(Step.ScaleUnchanged step, StatefulSet set) {
+    var patch =
+        Map.of(
+            "metadata",
+            Map.of("resourceVersion", set.getMetadata().getResourceVersion()),
+            "spec",
+            Map.of("replicas", step.nodes()));
+    client.resource(set).patch(PatchContext.of(PatchType.JSON_MERGE), Serialization.asJson(patch));
+    return StepOutcome.done(step);
   }
 
   /**
@@ -280,18 +291,13 @@ final class StepExecutor {
         : answered(step, answer);
   }
 
-  /** Nodes before 0.3.0, which report no topology, say that the factor can never change. */
   private StepOutcome replicate(Step.Replicate step, Observation observation) throws IOException {
-
     AdminResponse<?> answer =
         resize(observation, Optional.empty(), Optional.of(step.replicationFactor()));
-    if (!answer.isRefusal() && !answer.isNotAvailable()) {
-      return answered(step, answer);
-    }
-    boolean isOld = observation.cluster().flatMap(ClusterInfo::topology).isEmpty();
-    String why = isOld ? "a change needs a finished upgrade to 0.3.0 or later" : answer.why();
-    return StepOutcome.refused(
-        new Step.Refuse(Reason.REPLICATION_REFUSED, step.because() + ": " + why));
+    return answer.isRefusal()
+        ? StepOutcome.refused(
+            new Step.Refuse(Reason.REPLICATION_REFUSED, step.because() + ": " + answer.why()))
+        : answered(step, answer);
   }
 
   private AdminResponse<?> resize(

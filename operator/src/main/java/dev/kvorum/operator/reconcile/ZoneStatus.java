@@ -17,7 +17,7 @@ final class ZoneStatus {
 
   private ZoneStatus() {}
 
-  /** Empty for nodes before 0.3.0, and without the coordinator, which knows who answers. */
+  /** Empty without the coordinator, which knows who answers. */
   static Optional<SurvivalView> survives(KVClusterSpec spec, ClusterInfo cluster) {
     return cluster
         .survives()

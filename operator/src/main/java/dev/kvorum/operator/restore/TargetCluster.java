@@ -12,7 +12,6 @@ import dev.kvorum.operator.api.KVRestoreSpec.Replacement;
 import dev.kvorum.operator.observe.AdminResponse;
 import dev.kvorum.operator.observe.ClusterNodes;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -51,10 +50,6 @@ record TargetCluster(KVCluster resource, ClusterNodes nodes) {
 
   private <A> A get(AdminRoute<Void, A> route) throws IOException {
     AdminResponse<A> response = nodes.ask(resource, route.of());
-    if (response.status() == HttpURLConnection.HTTP_BAD_METHOD || response.isNotAvailable()) {
-      throw new IOException(
-          "a KVRestore needs nodes from 0.3.0 on: change the cluster's spec.image");
-    }
     if (!response.isSuccess()) {
       throw new IOException(response.why());
     }

@@ -19,8 +19,6 @@ import javax.net.ssl.KeyManager;
  */
 record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
 
-  private static final String RSA_PSS = "RSASSA-PSS";
-
   CertifiedKey {
     chain = List.copyOf(chain);
   }
@@ -59,12 +57,6 @@ record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
       throws CertificateProblem {
     return Pem.certificates(
         ObjectNames.CERTIFICATE_KEY, files.getOrDefault(ObjectNames.CERTIFICATE_KEY, ""));
-  }
-
-  /** Whether a node of 0.2.0 can read the files that this was read from. */
-  boolean suitsOldNodes(Map<String, String> files) throws CertificateProblem {
-    return !key.getAlgorithm().equals(RSA_PSS)
-        && certificates(files).getFirst().equals(certificate());
   }
 
   X509Certificate certificate() {

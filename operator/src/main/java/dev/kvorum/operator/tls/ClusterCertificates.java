@@ -11,12 +11,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /** Keeps the nodes' certificate and the ConfigMap {@code NAME-trust}, and reports their state. */
 public final class ClusterCertificates {
-
-  private static final Pattern OLD_IMAGE = Pattern.compile(":0[.]2[.][0-9]+(@|$)");
 
   private final KubernetesClient client;
   private final CertificateIssuer issuer = new CertificateIssuer();
@@ -40,11 +37,6 @@ public final class ClusterCertificates {
     Optional<Step.Refuse> upkeep = attempt(() -> keep(store, cluster, secret, now));
     try {
       NodeSecretContent certificate = store.certificate(secret, now);
-      if (!certificate.suitsOldNodes() && OLD_IMAGE.matcher(cluster.getSpec().image()).find()) {
-        throw CertificateProblem.unusable(
-                "nodes before 0.3.0 need their own certificate first in tls.crt, and take no RSA-PSS key: change the Secret, or spec.image")
-            .inSecret(secret);
-      }
       Optional<Step.Refuse> unpublished =
           attempt(() -> publish(store, cluster, certificate, presented, now));
       return new CertificateState.Usable(certificate.expiry(), upkeep.or(() -> unpublished));

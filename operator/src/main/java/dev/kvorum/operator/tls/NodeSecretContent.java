@@ -13,14 +13,12 @@ import java.util.Map;
  *
  * @param cas those of {@code ca.crt}
  * @param issuer the one of them that vouches for the certificate
- * @param suitsOldNodes whether a node of 0.2.0 starts with these files
  */
 record NodeSecretContent(
     CertifiedKey identity,
     List<X509Certificate> cas,
     X509Certificate issuer,
-    CertificateState.Expiry expiry,
-    boolean suitsOldNodes) {
+    CertificateState.Expiry expiry) {
 
   /**
    * @param name the DNS name that the certificate must have
@@ -34,6 +32,6 @@ record NodeSecretContent(
     X509Certificate issuer = TrustCheck.verify(trust, identity.chain(), now);
     CertificatePath path = TrustCheck.path(trust, identity.chain());
     var expiry = new CertificateState.Expiry(path.end(), path.caEnd());
-    return new NodeSecretContent(identity, cas, issuer, expiry, identity.suitsOldNodes(files));
+    return new NodeSecretContent(identity, cas, issuer, expiry);
   }
 }

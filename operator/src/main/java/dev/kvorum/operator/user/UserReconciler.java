@@ -222,9 +222,7 @@ public final class UserReconciler implements Reconciler<KVUser> {
             "user %s is removed, but these nodes may still take its tokens: %s"
                 .formatted(user.user(), String.join(", ", silent)));
       }
-      return end.isSuccess()
-              || end.isNotAvailable()
-              || end.status() == HttpURLConnection.HTTP_NOT_FOUND
+      return end.isSuccess() || end.status() == HttpURLConnection.HTTP_NOT_FOUND
           ? Optional.empty()
           : Optional.of(end.why());
     } catch (IOException | KubernetesClientException e) {

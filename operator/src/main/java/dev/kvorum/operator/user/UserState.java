@@ -57,11 +57,6 @@ record UserState(
 
   /** The state after a node's answer that is no success. */
   static UserState of(AdminResponse<?> failure) {
-    if (failure.isNotAvailable()) {
-      return refused(
-          "NotAvailable",
-          "users need nodes from 0.2.0 on, and 'kubectl kv upgrade finish': " + failure.why());
-    }
     return failure.isRefusal()
         ? refused("Refused", failure.why())
         : waiting("NotServed", failure.why());

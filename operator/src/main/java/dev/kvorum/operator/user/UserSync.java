@@ -106,13 +106,7 @@ final class UserSync {
       log("has the limits " + AdminJson.write(desired.limits()));
       return Optional.empty();
     }
-    return Optional.of(
-        written.isNotAvailable()
-            ? UserState.refused(
-                "NotAvailable",
-                "limits need nodes from 0.5.0 on, and 'kubectl kv upgrade finish': "
-                    + written.why())
-            : UserState.of(written));
+    return Optional.of(UserState.of(written));
   }
 
   /** The KVUser of a cluster's backups must not give its rights to somebody's tokens. */
@@ -145,7 +139,7 @@ final class UserSync {
 
   /**
    * False for a user that somebody else has created, and for which the resource was never accepted.
-   * The operator of 0.2.0 gave such a resource the finalizer, too.
+   * A stored resource may have the finalizer nevertheless.
    */
   boolean mayRemove() throws IOException {
     if (UserState.wasReady(user)) {
@@ -156,7 +150,7 @@ final class UserSync {
       UserInfo current = read.value();
       return desired.isMetBy(current) || hasOperatorToken(current);
     }
-    if (read.status() == HttpURLConnection.HTTP_NOT_FOUND || read.isNotAvailable()) {
+    if (read.status() == HttpURLConnection.HTTP_NOT_FOUND) {
       return true; // the node may lag, and a token must not outlive its resource
     }
     throw new IOException(read.why());

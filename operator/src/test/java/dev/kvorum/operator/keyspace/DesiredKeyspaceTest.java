@@ -55,10 +55,7 @@ class DesiredKeyspaceTest {
   }
 
   @Test
-  void durationsOfGoAreSentAsOldNodesParseThem() {
-    assertEquals(
-        "{\"defaultTtl\":\"720h\",\"history\":\"90m\"}",
-        body("defaultTtl: 720h0m0s, history: 1h30m"));
+  void durationsAreComparedByTheirLength() {
     assertTrue(isMet("defaultTtl: 0.5h, history: 1h0m0s"));
     assertFalse(isMet("defaultTtl: 30m0.5s"));
   }

@@ -9,6 +9,8 @@ import dev.kvorum.operator.chart.Helm;
 import dev.kvorum.operator.chart.Program;
 import dev.kvorum.operator.chart.ReleasedFiles;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,13 +23,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** A release of the chart of 0.2.0 with backups, and with its CRDs, is upgraded. */
+/** A release of the chart with backups, and with its CRDs, is upgraded. */
 @ExtendWith(K3s.class)
-@Isolated("other clusters would go by the CRD and the roles of 0.2.0")
+@Isolated("other clusters would go by the CRD and the roles of that release")
 class BackupChartLiveTest {
 
   private static final String CHART = "../helm/kvorum";
-  private static final String LAST_BACKUP = "2026-01-01T02:00:00Z";
 
   private static final String VALUES =
       """
@@ -47,21 +48,15 @@ class BackupChartLiveTest {
   private LiveBackups backups;
 
   @BeforeEach
-  void installReleased(LiveCluster given, K3s.Server server) throws Exception {
+  void begin(LiveCluster given, K3s.Server server) throws Exception {
     cluster = given;
     backups = new LiveBackups(given);
     Files.writeString(scratch.resolve("kubeconfig"), server.kubeconfig());
+  }
+
+  private void install(ReleasedFiles release) throws Exception {
     Path values = Files.writeString(scratch.resolve("values.yaml"), VALUES);
-    Path chart = ReleasedFiles.SECOND.extract(scratch).resolve("helm/kvorum");
-    // The release has no such CRD, and Helm adopts none that it hasn't made.
-    server
-        .client()
-        .apiextensions()
-        .v1()
-        .customResourceDefinitions()
-        .withName("kvrestores.kvorum.dev")
-        .withTimeout(Eventually.LONG.toSeconds(), TimeUnit.SECONDS)
-        .delete();
+    Path chart = release.extract(scratch).resolve("helm/kvorum");
     done("install", "kvorum", chart.toString(), "--take-ownership", "--values", values.toString());
   }
 
@@ -76,71 +71,45 @@ class BackupChartLiveTest {
   }
 
   @Test
-  void oneRunBringsCrdAndFieldAndTheOneCronJobOutlivesTheRelease() throws Exception {
-    backups
-        .cronJob()
-        .editStatus(
-            each ->
-                each.edit()
-                    .editOrNewStatus()
-                    .withLastSuccessfulTime(LAST_BACKUP)
-                    .endStatus()
-                    .build());
-    String token;
-    try (LiveOperator operator = cluster.startOperator()) {
-      cluster.awaitDesiredState();
-      token = backups.awaitToken(LiveBackups.NAME);
-    }
+  void aFieldThatTheInstalledCrdLacksIsRefused() throws Exception {
+    install(ReleasedFiles.LAST);
     Program.Answer early =
-        helm("upgrade", "kvorum", CHART, "--reuse-values", "--set=crd.install=false");
-    assertTrue(early.err().contains("apply manifests/00-*.yaml first"), early.err());
-
-    done("upgrade", "kvorum", CHART, "--reuse-values");
-    done("rollback", "kvorum");
-    done("upgrade", "kvorum", CHART, "--reset-then-reuse-values");
-    assertEquals(5, cluster.spec().backup().keep());
-    try (LiveOperator operator = cluster.startOperator()) {
-      backups.await("Verified");
-      assertEquals(LAST_BACKUP, backups.status().lastVerifiedTime());
-      assertTrue(backups.isOwned(backups.cronJob()));
-      assertTrue(backups.isOwned(backups.all(KVUser.class).withName(LiveBackups.NAME)));
-      assertEquals(token, backups.awaitToken(LiveBackups.NAME));
-    }
-    String uid = backups.cronJob().require().getMetadata().getUid();
-
-    done("upgrade", "kvorum", CHART, "--reset-then-reuse-values", "--set=backup.keep=6");
-    done("uninstall", "kvorum");
-    assertEquals(6, cluster.spec().backup().keep());
-    assertEquals(uid, backups.cronJob().require().getMetadata().getUid());
-    assertEquals(List.of(LiveBackups.NAME), backups.names(CronJob.class));
-    assertFalse(
-        backups.all(KVUser.class).withName(LiveBackups.NAME).require().isMarkedForDeletion());
+        helm(
+            "upgrade",
+            "kvorum",
+            CHART,
+            "--reset-then-reuse-values",
+            "--set=crd.install=false,backup.plain=true");
+    assertTrue(early.err().contains("has no spec.backup.plain"), early.err());
   }
 
   @Test
-  void droppedFieldIsReportedWithItsRepairWhileTheOldCronJobGoesOn() throws Exception {
+  void noUpgradeDeletesTheCronJobAndUserOfARelease(K3s.Server server) throws Exception {
+    // That release has no such CRD, and Helm adopts none that it hasn't made.
+    server
+        .client()
+        .apiextensions()
+        .v1()
+        .customResourceDefinitions()
+        .withName("kvrestores.kvorum.dev")
+        .withTimeout(Eventually.LONG.toSeconds(), TimeUnit.SECONDS)
+        .delete();
+    install(ReleasedFiles.SECOND);
+    Program.Answer early = helm("upgrade", "kvorum", CHART, "--reset-then-reuse-values");
+    assertTrue(early.err().contains("would delete CronJob kv-backup"), early.err());
+
+    String keep = "{\"metadata\":{\"annotations\":{\"helm.sh/resource-policy\":\"keep\"}}}";
+    var user = backups.all(KVUser.class).withName(LiveBackups.NAME);
+    backups.cronJob().patch(PatchContext.of(PatchType.JSON_MERGE), keep);
+    user.patch(PatchContext.of(PatchType.JSON_MERGE), keep);
     done("upgrade", "kvorum", CHART, "--reset-then-reuse-values");
-    cluster.patchSpec("{\"backup\":null}");
-    try (LiveOperator operator = cluster.startOperator()) {
-      String advice = backups.await("FieldDropped");
-      assertEquals(List.of(), backups.cronJob().require().getMetadata().getOwnerReferences());
-
-      cluster.patchSpec(advice.replaceFirst(".* -p '\\{\"spec\":(.*)}'$", "$1"));
-      backups.await("NoBackupYet");
-      assertTrue(backups.isOwned(backups.cronJob()));
-
-      done("upgrade", "kvorum", CHART, "--reset-then-reuse-values", "--set=backup.to=");
-      backups.until(
-          "backups are off",
-          () ->
-              cluster.condition("BackedUp").isEmpty()
-                  && backups.names(CronJob.class).isEmpty()
-                  && backups.names(KVUser.class).isEmpty());
-    }
+    assertEquals(List.of(LiveBackups.NAME), backups.names(CronJob.class));
+    assertFalse(user.require().isMarkedForDeletion());
   }
 
   @Test
   void onlyAClusterWithTheFormerDefaultScheduleKeepsItWithoutAValue() throws Exception {
+    install(ReleasedFiles.LAST);
     for (String schedule : List.of("0 2 * * *", "0 3 * * *")) {
       done(
           "upgrade",

@@ -75,19 +75,14 @@ class CrdLiveTest {
         Arguments.of("config: {tracing-ratio: '2'}, " + SIZE, "a number from 0 to 1"),
         Arguments.of("config: {tracing-endpoint: 'collector:4318'}, " + SIZE, "URL of a collector"),
         Arguments.of("config: {warm-up: 21s}, " + SIZE, "config.warm-up must be auto, off"),
-        Arguments.of(
-            "image: 'kvorum/kvnode:0.2.0', config: {warm-up: 5s}, " + SIZE, "from 0.3.0 on"),
         Arguments.of("config: {background-rate: 50MB}, " + SIZE, "auto or a size in Mi or Gi"),
-        Arguments.of(
-            "image: 'kvorum/kvnode:0.4.0', config: {background-rate: 50Mi}, " + SIZE,
-            "from 0.5.0 on"),
         Arguments.of("config: {outage-limit: 366d}, " + SIZE, "as 6h or 45d"),
         Arguments.of("config: {outage-limit: 30s}, " + SIZE, "as 6h or 45d"),
-        Arguments.of(
-            "image: 'kvorum/kvnode:0.5.0', config: {outage-limit: 45d}, " + SIZE, "from 0.6.0 on"),
         Arguments.of("config: {compare-interval: 1s}, " + SIZE, "must be off, or a duration"),
         Arguments.of(
-            "image: 'kvorum/kvnode:0.2.0', config: {slow-request: 1s}, " + SIZE, "from 0.3.0 on"),
+            "image: 'kvorum/kvnode:0.7.0', config: {upgrade-without: '1'}, " + SIZE,
+            "from 0.8.0 on"),
+        Arguments.of("config: {upgrade-without: kv-1}, " + SIZE, "ordinals with commas"),
         Arguments.of("config: {block-cache: 64MB}, " + SIZE, "write-buffers must be sizes"));
   }
 

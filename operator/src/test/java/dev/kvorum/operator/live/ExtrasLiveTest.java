@@ -60,7 +60,7 @@ class ExtrasLiveTest {
           List.of(GatewayRoute.of(cluster).orElseThrow(), PodMonitoring.of(cluster).orElseThrow());
       wanted.forEach(each -> isThere(liveCluster, each));
 
-      // A route without timeouts, as of 0.2.0, gets them only if the spec asks.
+      // A route without timeouts gets them only if the spec asks.
       for (String timeouts : List.of("false", "null", "true", "null")) {
         String before = spec(liveCluster, there(liveCluster, wanted.getFirst()));
         liveCluster.patchSpec("{\"httpRoute\":{\"timeouts\":" + timeouts + "}}");

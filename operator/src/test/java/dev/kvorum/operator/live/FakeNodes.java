@@ -3,6 +3,7 @@ package dev.kvorum.operator.live;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.operator.api.OperatorVersion;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,6 +137,8 @@ final class FakeNodes {
     return switch (method + " " + words[1]) {
       case "GET status" -> new Answer(200, status(self));
       case "GET cluster" -> new Answer(200, cluster());
+      case "GET upgrade" ->
+          new Answer(200, "{\"level\":%d}".formatted(OperatorVersion.OLDEST_LEVEL));
       case "GET restores" -> restores.answer();
       case "GET operations" -> new Answer(200, "{\"running\":[],\"ended\":[]}");
       case "PUT topology" -> topology.put(body);

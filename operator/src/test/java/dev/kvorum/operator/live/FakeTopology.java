@@ -7,7 +7,7 @@ import dev.kvorum.operator.live.FakeNodes.Answer;
 import java.io.IOException;
 import java.util.List;
 
-/** The topology behind the nodes' admin ports. Like nodes of 0.2.0 they have none at first. */
+/** The topology behind the nodes' admin ports. They have none until a test places them. */
 final class FakeTopology {
   private static final JsonMapper JSON = new JsonMapper();
 

@@ -53,7 +53,7 @@ final class FakeUsers {
     isOneSilent = isSilent;
   }
 
-  /** From now on a request can't bring its own token, as with nodes of 0.2.0. */
+  /** From now on the nodes refuse a token that a request brings. */
   synchronized void refuseGivenTokens() {
     refusesGivenTokens = true;
   }

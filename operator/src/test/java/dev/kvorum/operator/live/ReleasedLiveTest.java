@@ -4,26 +4,28 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.operator.api.KVClusterSpec;
+import dev.kvorum.operator.chart.ReleasedFiles;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** A cluster of the first release, whose CRD and operator are then upgraded to the current ones. */
+/** A cluster of the last release, whose CRD and operator are then upgraded to the current ones. */
 @ExtendWith(K3s.class)
-@Isolated("other clusters would go by the CRD of the first release")
+@Isolated("other clusters would go by the CRD of the last release")
 class ReleasedLiveTest {
 
-  private static final String RELEASED_CRD = "src/test/resources/live/released-crd.yaml";
   private static final String CRD = "../manifests/00-crd.yaml";
-  private static final String RELEASED_IMAGE = "docker.io/kvorum/kvnode:0.1.0";
+  private static final String RELEASED_IMAGE = "docker.io/kvorum/kvnode:0.7.0";
 
   /** Restores the CRD, since other tests use the same API server. */
   @AfterEach
@@ -32,11 +34,12 @@ class ReleasedLiveTest {
   }
 
   @Test
-  void itsPodsAndItsImageStay(LiveCluster liveCluster, K3s.Server server) throws Exception {
-    apply(server, RELEASED_CRD);
+  void itsPodsAndItsImageStay(LiveCluster liveCluster, K3s.Server server, @TempDir Path scratch)
+      throws Exception {
+    apply(server, ReleasedFiles.LAST.extract(scratch).resolve("manifests/00-crd.yaml").toString());
     awaitDefault(liveCluster, RELEASED_IMAGE);
     liveCluster.client().resource(applied(liveCluster, LiveCluster.NAME)).create();
-    // The current operator also works with the CRD of the first release.
+    // The current operator also works with the CRD of the last release.
     try (LiveOperator operator = liveCluster.startOperator()) {
       liveCluster.awaitDesiredState();
     }

@@ -40,7 +40,7 @@ class ReplicationLiveTest {
   }
 
   @Test
-  void nodesThatCannotChangeItAreNamedAndStillUpgraded(LiveCluster cluster) throws Exception {
+  void aRefusedFactorIsNamedAndHoldsUpNoRoll(LiveCluster cluster) throws Exception {
     cluster.create(3);
     FakeKeyspaces keyspaces = cluster.nodes().keyspaces();
     keyspaces.refuseFactors(Optional.of(Answer.problem(409, "It can't change.")));
@@ -48,7 +48,7 @@ class ReplicationLiveTest {
       cluster.awaitDesiredState();
       cluster.patchSpec("{\"replicationFactor\":1,\"image\":\"kvorum/kvnode:other\"}");
       String why = cluster.awaitReason("Accepted", "ReplicationRefused");
-      assertTrue(why.endsWith("a change needs a finished upgrade to 0.3.0 or later"), why);
+      assertTrue(why.endsWith("It can't change."), why);
       assertEquals(
           3, cluster.nodes().changes().stream().filter(each -> each.endsWith("/permit")).count());
 

@@ -32,23 +32,6 @@ class RolloutRestartLiveTest {
   }
 
   @Test
-  void useUnderTheLastReleaseRestartsNone(LiveCluster cluster) throws Exception {
-    cluster.create(3);
-    try (LiveOperator operator = cluster.startOperator()) {
-      cluster.awaitDesiredState();
-    }
-    patch(cluster, "{'metadata':{'annotations':null}}");
-    restart(cluster, "2026-01-01T00:00:00Z");
-
-    assertNextOperatorRestartsNone(cluster);
-
-    try (LiveOperator operator = cluster.startOperator()) {
-      restartAndAwait(cluster, "2026-01-02T00:00:00Z");
-    }
-    assertEquals(3, permits(cluster));
-  }
-
-  @Test
   void theSameAnnotationInTheSpecDoesNotTakeItBack(LiveCluster cluster) throws Exception {
     cluster.create(3);
     cluster.patchSpec("{\"pod\":{\"annotations\":{\"" + RESTARTED_AT + "\":\"spec\"}}}");

@@ -32,7 +32,7 @@ class SecurityLiveTest {
     refused(cluster, "{'tls':{'nodes':'Required'}}", "from Disabled to Required at once");
     change(cluster, "{'tls':{'nodes':'Preferred'}}");
     refused(cluster, "{'access':{'mode':'Enforced'}}", "Enforced needs tls.nodes: Required");
-    refused(cluster, "{'image':'kvorum/kvnode:0.1.0'}", "need an image from 0.2.0 on");
+
     change(cluster, "{'tls':{'nodes':'Required'},'access':{'mode':'Enforced'}}");
     refused(cluster, "{'tls':{'nodes':'Preferred'}}", "Enforced needs tls.nodes: Required");
     refused(cluster, "{'tls':null,'access':null}", "from Required to Disabled at once");

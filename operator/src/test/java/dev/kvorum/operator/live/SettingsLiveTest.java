@@ -20,6 +20,7 @@ class SettingsLiveTest {
       strings = {
         "config: {idle-timeout: 10m, allowed-origins: 'https://app.example, http://[::1]:3000'}",
         "config: {allowed-origins: '*'}",
+        "config: {upgrade-without: '1,4'}",
         "config: {sync: always}, image: 'kvorum/kvnode:0.1.0'",
         "admin: {namespaces: [monitoring, team-1]}",
         "admin: {namespaces: []}",
@@ -35,9 +36,6 @@ class SettingsLiveTest {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
-        "config: {idle-timeout: 10m}, image: 'kvorum/kvnode:0.1.0' | need an image from 0.2.0 on",
-        "config: {allowed-origins: '*'}, image: 'kvnode:0.1.0@sha256:00' | need an image from"
-            + " 0.2.0",
         "config: {allowed-origins: 'app.example'} | must be a list of origins",
         "config: {idle-timeout: '10'} | must be durations above zero",
         "imageRegistry: 'https://registry.example' | imageRegistry must be a host",

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.operator.Samples;
 import dev.kvorum.operator.api.KVCluster;
+import dev.kvorum.operator.api.OperatorVersion;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -19,6 +21,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Compares all objects of four clusters with golden YAML. {@code -Dtest=ModelTest -Drecord=true}
@@ -51,24 +55,23 @@ class ModelTest {
   /** The API server has written the default image of that release into each resource. */
   @Test
   void podTemplateNamesAreStableAcrossReleases() throws IOException {
-    assertEquals("0aeddef7ec7b", name(released("plain", "0.1.0")), "or all pods roll");
-    assertEquals("efea317b06fa", name(released("chown", "0.1.0")), "or all pods roll");
     assertEquals("4f994f8536c9", PodTemplateName.of(cluster("full").getSpec()), "or all pods roll");
-    assertEquals("c66cd0dc9b73", name(released("plain", "0.2.0")), "or all pods roll");
-    assertEquals("fbfe9d15c190", name(released("chown", "0.2.0")), "or all pods roll");
-    assertEquals("e4b80fd4f24c", name(released("closed", "0.2.0")), "or all pods roll");
     assertEquals("a28973ef36c9", name(released("plain", "0.3.0")), "or all pods roll");
     assertEquals("f509cc6ff464", name(released("chown", "0.3.0")), "or all pods roll");
     assertEquals("d058b637a0a0", name(released("closed", "0.3.0")), "or all pods roll");
   }
 
-  /** A node refuses unknown settings, and a pod of an older image may be replaced at any time. */
-  @Test
-  void nodeOfTheFirstReleaseIsStartedAsItAlwaysWas() throws IOException {
-    KVCluster cluster = Serialization.unmarshal(released("plain", "0.1.0"), KVCluster.class);
+  /** A webhook may put a sidecar first, and {@code kubectl exec} would then miss {@code kv}. */
+  @ParameterizedTest
+  @CsvSource({"team, kvnode", "kubectl.kubernetes.io/default-container, proxy"})
+  void theNodeIsTheDefaultContainerUnlessTheSpecNamesAnother(String annotation, String expected) {
+    KVCluster cluster = Samples.cluster("pod: {annotations: {%s: proxy}}".formatted(annotation));
     assertEquals(
-        Files.readString(RESOURCES.resolve("released-set.yaml")),
-        Serialization.asYaml(NodeStatefulSet.of(cluster, 3, new Quantity("10Gi"))));
+        expected,
+        NodePod.of(cluster)
+            .getMetadata()
+            .getAnnotations()
+            .get("kubectl.kubernetes.io/default-container"));
   }
 
   /** A resource as a release has stored it: with that release's image, unless it names one. */
@@ -145,6 +148,9 @@ class ModelTest {
             + "\"shards\":4,\"replicationFactor\":3,\"engine\":\"rocksdb\"}",
         record.getData().get(ObjectNames.RECORD_KEY));
     assertTrue(record.getImmutable());
+    assertEquals(
+        String.valueOf(OperatorVersion.OLDEST_LEVEL),
+        record.getMetadata().getAnnotations().get(ObjectNames.LEVEL_ANNOTATION));
     assertTrue(record.getMetadata().getOwnerReferences().isEmpty());
     assertEquals(
         1,

@@ -93,28 +93,6 @@ class ClusterResponseTest {
     assertFalse(told("{\"nodeId\":\"1\",\"phase\":\"starting\",\"storage\":{\"empty\":true}}"));
   }
 
-  /** The reason is in the words of 0.5.0. */
-  @Test
-  void aReshardIsStalledWhileItWaitsForClocksAndNothingElseRuns() throws IOException {
-    String waits =
-        """
-        {"kind":"reshard","phase":"merging","waiting":[{"shards":["3"],"why":
-         "to be merged, its time has to come close to its neighbour's: keys with a TTL would expire too early"}]}
-        """;
-    String runs = "{\"kind\":\"reshard\",\"phase\":\"merging\"}";
-    String permit = ",\"permit\":{\"node\":\"7\"}";
-
-    assertTrue(isStalled(waits, ""));
-    assertTrue(isStalled(runs, permit));
-    assertFalse(isStalled(waits + "," + runs, ""));
-    assertFalse(isStalled(waits + "," + waits.replace("reshard", "merge"), permit));
-    assertFalse(cluster(golden("cluster.json")).stalled());
-  }
-
-  private static boolean isStalled(String operations, String more) throws IOException {
-    return cluster(JSON.readTree("{\"operations\":[%s]%s}".formatted(operations, more))).stalled();
-  }
-
   @Test
   void refusalIsToldInTheNodesWords() throws IOException {
     var refused = new AdminResponse<>(409, golden("not-safe-to-stop.json"), StopPermit.class);

@@ -77,6 +77,7 @@ class VolumeExpansionTest {
             new TreeMap<>(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             new TreeMap<>(),
             Optional.of(List.of()));
     return VolumeExpansion.minStorageSize(observation, 3).map(Quantity::toString).orElse("none");

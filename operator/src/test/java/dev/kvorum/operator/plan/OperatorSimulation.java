@@ -153,7 +153,6 @@ final class OperatorSimulation {
             permit,
             running,
             shards != shardsWanted,
-            false,
             draining() > 0 && !isRoomElsewhere() ? List.of("too few nodes") : List.of()));
   }
 
@@ -310,6 +309,7 @@ final class OperatorSimulation {
   void carryOut(Step step, boolean half) {
     story.add(step + (half ? " (killed half way)" : ""));
     switch (step) {
+      case Step.ScaleUnchanged scale -> throw new AssertionError("no cluster is held: " + scale);
       case Step.Idle _, Step.Wait _, Step.Refuse _ -> {}
       case Step.Scale scale -> scale(scale.nodes(), half);
       case Step.Bootstrap bootstrap -> bootstrap(bootstrap);

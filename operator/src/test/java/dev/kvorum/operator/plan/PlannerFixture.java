@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.kvorum.operator.plan.ObservedState.Claim;
 import dev.kvorum.operator.plan.ObservedState.Cluster;
+import dev.kvorum.operator.plan.ObservedState.Floor;
 import dev.kvorum.operator.plan.ObservedState.Journal;
 import dev.kvorum.operator.plan.ObservedState.Member;
 import dev.kvorum.operator.plan.ObservedState.NodeStatus;
@@ -35,7 +36,7 @@ final class PlannerFixture {
   boolean coordinatorHeard = true;
   boolean whole = true;
   boolean resharding;
-  boolean stalled;
+  Floor floor = Floor.REACHED;
   String engine = "rocksdb";
   Optional<String> permit = Optional.empty();
   List<String> running = List.of();
@@ -194,8 +195,7 @@ final class PlannerFixture {
                     permit,
                     running,
                     resharding,
-                    stalled,
                     waiting));
-    return new ObservedState(journal, set, volumes, pods, unmade, cluster);
+    return new ObservedState(journal, set, volumes, pods, unmade, cluster, floor);
   }
 }

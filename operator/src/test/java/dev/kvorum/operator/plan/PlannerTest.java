@@ -225,20 +225,13 @@ class PlannerTest {
     }
 
     @Test
-    void onlyAStalledReshardLetsNodesRestartAndLeave() {
+    void noNodeRestartsOrLeavesDuringAReshard() {
       PlannerFixture cluster = well(4);
       cluster.resharding = true;
       cluster.running = List.of("reshard");
       DesiredState upgraded = OperatorSimulation.desired(4, 4, "b");
       assertEquals(Reason.RESHAPING, waits(cluster.next(upgraded)));
       assertEquals(Reason.RESHAPING, waits(cluster.next(desired(3))));
-
-      cluster.stalled = true;
-      assertInstanceOf(Step.Restart.class, cluster.next(upgraded));
-      assertInstanceOf(Step.Drain.class, cluster.next(desired(3)));
-      assertEquals(Reason.RESHAPING, waits(cluster.next(desired(4))));
-      cluster.permit = Optional.of("n0");
-      assertEquals(Reason.PERMIT_OUT, waits(cluster.next(upgraded)));
     }
 
     @Test

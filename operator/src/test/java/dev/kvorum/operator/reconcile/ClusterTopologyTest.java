@@ -90,15 +90,6 @@ class ClusterTopologyTest {
   }
 
   @Test
-  void olderNodesAndAnUnfinishedUpgradeAreNoFailure() throws IOException {
-    assertEquals(Optional.empty(), reconcile(ZONES, "null"));
-    assertEquals(List.of(), sent);
-    nodeAnswers = 501;
-    assertEquals(Optional.empty(), reconcile(ZONES, "{}"));
-    assertEquals(1, sent.size());
-  }
-
-  @Test
   void refusalsAreNamedOnlyWhereZonesAreWanted() throws IOException {
     nodeAnswers = 400;
     assertTrue(reconcile(ZONES, "{}").orElseThrow().because().endsWith("No."));

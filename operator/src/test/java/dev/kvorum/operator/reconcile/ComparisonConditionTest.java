@@ -31,7 +31,7 @@ class ComparisonConditionTest {
           {"verdict":"equal"}                       | True Equal all replicas have the same data
           {"verdict":"different","reason":"1 does"} | False Different 1 does: shard 3 on demo-1
           {"verdict":"unknown","reason":"not yet"}  | Unknown NotCompared not yet
-          null | Unknown NotCompared replicas are compared once the upgrade to 0.3.0 is finished
+          null | Unknown NotCompared the nodes report no comparison
           """)
   void theConditionFollowsTheVerdict(String comparison, String expected) throws IOException {
     JsonNode json = new ObjectMapper().readTree(CLUSTER.formatted(comparison));

@@ -60,7 +60,6 @@ class ConditionsTest {
             Optional.empty(),
             List.of(),
             false,
-            false,
             List.of());
     var seen =
         new ObservedState(
@@ -235,7 +234,6 @@ class ConditionsTest {
             true,
             Optional.empty(),
             List.of(),
-            false,
             false,
             List.of());
     return new ObservedState(

@@ -43,7 +43,7 @@ class LeaderZonesTest {
                   nodeAnswers,
                   nodeAnswers == 200
                       ? sent.getLast()
-                      : "{\"type\":\"urn:kvorum:problem:fake\",\"detail\":\"Finish the upgrade.\"}");
+                      : "{\"type\":\"urn:kvorum:problem:fake\",\"detail\":\"No.\"}");
             });
     Map.of("m1", "east", "m2", "west", "m3", "east")
         .forEach((name, zone) -> client.resource(Samples.machine(name, zone)).create());
@@ -80,13 +80,6 @@ class LeaderZonesTest {
     nodeAnswers = 503;
     assertEquals(Optional.empty(), reconcile("[]", "west"));
     assertEquals(1, sent.size());
-  }
-
-  @Test
-  void aRefusalOfTheClusterIsNamed() throws IOException {
-    nodeAnswers = 501;
-    String why = reconcile("[]", "west").orElseThrow().because();
-    assertTrue(why.startsWith("spec.leaderZones: ") && why.contains("Finish the upgrade."), why);
   }
 
   @Test

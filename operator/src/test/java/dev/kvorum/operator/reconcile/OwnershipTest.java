@@ -123,6 +123,7 @@ class OwnershipTest {
             new TreeMap<>(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             new TreeMap<>(),
             Optional.of(List.of())));
   }

@@ -63,6 +63,7 @@ class RetainedDataTest {
             new TreeMap<>(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             new TreeMap<>(),
             Optional.of(List.of()));
     return RetainedData.of(cluster, observation).map(StepOutcome::reason).orElse("");

@@ -135,6 +135,7 @@ class SecurityConditionsTest {
             new TreeMap<>(Map.of(0, AdminJson.read(status, StatusInfo.class))),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             unverified,
             Optional.of(List.of())));
   }

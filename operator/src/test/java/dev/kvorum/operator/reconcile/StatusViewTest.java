@@ -247,6 +247,7 @@ class StatusViewTest {
         new TreeMap<>(),
         Optional.of(info),
         Optional.empty(),
+        Optional.empty(),
         new TreeMap<>(),
         Optional.of(List.of()));
   }

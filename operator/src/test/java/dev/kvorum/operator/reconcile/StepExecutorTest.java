@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.kvorum.operator.Samples;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.NodeStatefulSet;
 import dev.kvorum.operator.observe.ExpansionRefusals;
@@ -55,11 +54,10 @@ class StepExecutorTest {
   private static final String PODS =
       "/api/v1/namespaces/default/pods?labelSelector=app.kubernetes.io%2Fcomponent%3Dnode%2Ckvorum.dev%2Fcluster%3Dkv";
   private static final String POD = "/api/v1/namespaces/default/pods/kv-2";
-  private static final String DEFAULT_CONTAINER =
-      "/spec/template/metadata/annotations/kubectl.kubernetes.io~1default-container";
 
   KubernetesMockServer api;
   KubernetesClient client;
+  private Optional<StatefulSet> set = Optional.empty();
   private FakeAdminPort node;
   private final List<String> asked = new CopyOnWriteArrayList<>();
   private int nodeAnswers = 200;
@@ -119,42 +117,16 @@ class StepExecutorTest {
     assertNull(change());
   }
 
-  /** A webhook may put a sidecar first, and {@code kubectl exec} would then miss {@code kv}. */
   @Test
-  void theDefaultContainerIsNamedWhenPodsAreMadeAnyway() throws Exception {
-    api.expect()
-        .patch()
-        .withPath(SET)
-        .andReturn(200, "{\"apiVersion\":\"apps/v1\",\"kind\":\"StatefulSet\"}")
-        .always();
-    api.expect().patch().withPath(RECORD).andReturn(200, record()).once();
-    execute(new Step.Scale(5, "a new StatefulSet"));
-    change();
-    assertEquals("kvnode", body(change()).at(DEFAULT_CONTAINER).asText());
-
-    StatefulSet released = NodeStatefulSet.of(cluster(), 3, new Quantity("10Gi"));
-    assertEquals(
-        Serialization.jsonMapper().valueToTree(released).at("/spec/template").toString(),
-        refreshed(cluster(), released).at("/spec/template").toString(),
-        "an upgrade of the operator alone changes no pod");
-
-    KVCluster changed = cluster();
-    changed.setSpec(Samples.cluster("image: other").getSpec());
-    JsonNode named = refreshed(changed, released);
-    assertEquals("kvnode", named.at(DEFAULT_CONTAINER).asText());
-    StatefulSet seen = Serialization.jsonMapper().treeToValue(named, StatefulSet.class);
-    assertEquals("kvnode", refreshed(changed, seen).at(DEFAULT_CONTAINER).asText());
-
-    changed.setSpec(
-        Samples.cluster("pod: {annotations: {kubectl.kubernetes.io/default-container: proxy}}")
-            .getSpec());
-    assertEquals("proxy", refreshed(changed, seen).at(DEFAULT_CONTAINER).asText());
-  }
-
-  private JsonNode refreshed(KVCluster cluster, StatefulSet seen) throws Exception {
-    new StepExecutor(client, new NodeAdminClient(), new ServerSideApply(client), refusals)
-        .refresh(cluster, seen);
-    return body(change());
+  void aHeldClusterIsScaledWithoutItsTemplate() throws Exception {
+    StatefulSet seen = NodeStatefulSet.of(cluster(), 3, new Quantity("10Gi"));
+    seen.getMetadata().setResourceVersion("34");
+    api.expect().patch().withPath(SET.replaceFirst("[?].*", "")).andReturn(200, seen).once();
+    set = Optional.of(seen);
+    assertEquals(StepOutcome.Phase.DONE, execute(new Step.ScaleUnchanged(0, "stop")).phase());
+    JsonNode patch = body(change());
+    assertEquals("{\"replicas\":0}", patch.path("spec").toString());
+    assertEquals("34", patch.at("/metadata/resourceVersion").asText());
   }
 
   @Test
@@ -306,13 +278,14 @@ class StepExecutorTest {
                 new TreeMap<>(),
                 new TreeMap<>(),
                 Optional.empty()),
-            Optional.empty(),
+            set,
             Optional.of(record()),
             pods,
             new TreeMap<>(Map.of(0, claim(0), 1, claim(1))),
             new TreeMap<>(),
             Optional.empty(),
             Optional.of(node.endpoint()),
+            Optional.empty(),
             new TreeMap<>(),
             Optional.of(List.of()));
     return new StepExecutor(client, new NodeAdminClient(), new ServerSideApply(client), refusals)

@@ -280,23 +280,6 @@ class ClusterCertificatesTest {
     }
   }
 
-  @Test
-  void oldNodesAreNotRestartedWithFilesThatTheyCannotRead() throws Exception {
-    OpenSsl ca = new OpenSsl(scratch);
-    String old = GIVEN + ", image: 'kvorum/kvnode:0.2.0'";
-    give();
-    usable(old, Duration.ZERO);
-    for (var files :
-        List.of(
-            OpenSsl.withRootFirst(ca.issue(TLS_NAME, KeyFormat.P256_SEC1, 30)),
-            ca.issueWithKey(TLS_NAME, "RSA-PSS"))) {
-      client.resource(OpenSsl.secret("shop", "kv-tls", files)).update();
-      String why = unusable(old).because();
-      assertTrue(why.contains("nodes before 0.3.0"), why);
-      usable(GIVEN, Duration.ZERO);
-    }
-  }
-
   /** Creates the StatefulSet, whose nodes have presented the operator's first certificate. */
   private void run(int nodes) throws CertificateProblem {
     client.resource(NodeStatefulSet.of(Samples.cluster(OWN), nodes, new Quantity("1Gi"))).create();

@@ -179,7 +179,7 @@ class UserReconcilerTest {
   @Test
   void answerOfAProxyIsNoRevocation() throws Exception {
     cluster.apply("orders", "");
-    for (int status : List.of(200, 404, 501)) {
+    for (int status : List.of(200, 404)) {
       cluster.intercept(status);
       assertFalse(cluster.delete("orders"));
     }

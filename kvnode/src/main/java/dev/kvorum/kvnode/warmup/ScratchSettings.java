@@ -66,6 +66,7 @@ record ScratchSettings(NodeConfig real) {
             security.tls(), security.clientsNeedTls(), ANY_PORT, ANY_PORT, security.access()),
         real.deadAfter(),
         real.finishUpgradeAfter(),
+        Set.of(),
         real.sweepInterval(),
         Optional.empty(),
         real.outageLimit(),

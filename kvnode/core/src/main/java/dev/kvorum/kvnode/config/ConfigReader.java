@@ -26,12 +26,15 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Reads a node's configuration: {@code kvorum.yaml}, then the environment, then flags. A name is
  * {@code client-port} in the file and as a flag, {@code KVORUM_CLIENT_PORT} in the environment.
  */
 public final class ConfigReader {
+
+  private static final String ORDINAL = "[0-9]{1,6}";
 
   /** At a lower rate, the senders of snapshots would take a resting receiver for dead. */
   private static final long BACKGROUND_RATE_MIN = 1 << 20;
@@ -159,6 +162,7 @@ public final class ConfigReader {
         new SecurityConfigReader(this, kubernetes()).read(),
         duration("dead-after"),
         longDuration("finish-upgrade-after"),
+        upgradeWithout(),
         duration("sweep-interval"),
         compareInterval(),
         longDuration("outage-limit"),
@@ -301,7 +305,7 @@ public final class ConfigReader {
 
   private int number(String name, int max) {
     String text = text(name);
-    if (!text.matches("[0-9]{1,6}") || Integer.parseInt(text) < 1 || Integer.parseInt(text) > max) {
+    if (!text.matches(ORDINAL) || Integer.parseInt(text) < 1 || Integer.parseInt(text) > max) {
       throw wrong(name, "a number from 1 to " + max);
     }
     return Integer.parseInt(text);
@@ -381,6 +385,14 @@ public final class ConfigReader {
       throw wrong("ordinal", "a number from 0, or nothing");
     }
     return OptionalInt.of(Integer.parseInt(text));
+  }
+
+  private Set<Integer> upgradeWithout() {
+    List<String> ordinals = list("upgrade-without");
+    if (!ordinals.stream().allMatch(ordinal -> ordinal.matches(ORDINAL))) {
+      throw wrong("upgrade-without", "the ordinals of missing nodes, as 2 or 3,4");
+    }
+    return ordinals.stream().map(Integer::valueOf).collect(Collectors.toUnmodifiableSet());
   }
 
   int port(String name) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * A node's settings, from {@code kvorum.yaml}, then {@code KVORUM_*} of the environment, then
@@ -45,6 +46,8 @@ import java.util.OptionalLong;
  * @param finishUpgradeAfter how long all nodes run a new version before the cluster uses its
  *     formats, after which no older version can come back; as with {@code deadAfter}, the value of
  *     meta's leader counts
+ * @param upgradeWithout the ordinals of missing nodes, without which the data of an earlier release
+ *     may be upgraded
  * @param sweepInterval between two sweeps of a leaderless replica that has no reason to think that
  *     it lacks writes
  * @param compareInterval between two comparisons of a shard's replicas; empty if they are only made
@@ -81,6 +84,7 @@ public record NodeConfig(
     SecurityConfig security,
     Duration deadAfter,
     Duration finishUpgradeAfter,
+    Set<Integer> upgradeWithout,
     Duration sweepInterval,
     Optional<Duration> compareInterval,
     Duration outageLimit,

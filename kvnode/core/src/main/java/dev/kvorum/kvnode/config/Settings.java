@@ -81,6 +81,7 @@ final class Settings {
     all.put("allowed-origins", "");
     all.put("dead-after", "60s");
     all.put("finish-upgrade-after", "24h");
+    all.put("upgrade-without", "");
     all.put("sweep-interval", "1h");
     all.put("compare-interval", "24h");
     all.put("outage-limit", "45d");

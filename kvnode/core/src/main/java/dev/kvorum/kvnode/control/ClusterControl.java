@@ -271,7 +271,7 @@ public final class ClusterControl {
 
   AdminRequestOutcome submit(AdminRequest adminRequest) {
     Optional<ClusterState> before = map.state();
-    if (before.isEmpty()) {
+    if (before.isEmpty() || map.isBelowFloor()) {
       return new AdminRequestOutcome.NotCommitted(new Outcome.NotAMember());
     }
     return adminRequest

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.control;
 
+import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.balance.BalancerLimits;
 import dev.kvorum.kvnode.shard.replica.Contradictions;
 import dev.kvorum.kvnode.shard.route.NodeContext;
@@ -10,6 +11,7 @@ import dev.kvorum.kvnode.shard.route.NodeContext;
  */
 public final class ControlLoop {
 
+  private final ClusterMap map;
   private final ShardReconciler shardReconciler;
   private final EpochFollower epochFollower;
   private final OperationCoordinator operationCoordinator;
@@ -27,6 +29,7 @@ public final class ControlLoop {
       FeatureLevelUpgrade levels,
       BalancerLimits balancerLimits,
       Contradictions contradictions) {
+    map = nodeContext.map();
     shardReconciler = new ShardReconciler(nodeContext);
     epochFollower = new EpochFollower(nodeContext, contradictions);
     operationCoordinator = new OperationCoordinator(nodeContext, nodeReporter, balancerLimits);
@@ -35,13 +38,15 @@ public final class ControlLoop {
     follower = new ClusterMapFollower(nodeContext);
   }
 
-  /** On the replica thread. */
+  /** On the replica thread. Below the floor, meta would apply commands as an old release did. */
   public void tick(long now) {
-    shardReconciler.tick(now);
-    epochFollower.tick(now);
-    operationCoordinator.tick(now);
-    joinCoordinator.tick();
-    levels.tick(now);
+    if (!map.isBelowFloor()) {
+      shardReconciler.tick(now);
+      epochFollower.tick(now);
+      operationCoordinator.tick(now);
+      joinCoordinator.tick();
+      levels.tick(now);
+    }
     follower.tick(now);
   }
 }

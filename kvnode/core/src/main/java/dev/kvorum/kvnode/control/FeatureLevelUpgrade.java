@@ -18,7 +18,6 @@ import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
-import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -43,7 +42,7 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
   private final NodeContext node;
   private final PeerNetwork peers;
   private final Tools tools;
-  private final IntFunction<Duration> after;
+  private final Duration after;
 
   /** The newest level that this node knows. */
   private final int newest;
@@ -86,12 +85,11 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
       Executor threads) {}
 
   /**
-   * @param after how long all nodes have to know the new level before it is used, by the current
-   *     level
+   * @param after how long all nodes have to know the new level before it is used
    * @param boot this node's boot counter
    */
   public FeatureLevelUpgrade(
-      NodeContext node, PeerNetwork peers, Tools tools, IntFunction<Duration> after, long boot) {
+      NodeContext node, PeerNetwork peers, Tools tools, Duration after, long boot) {
     isFirstStart = boot == 1;
     this.node = node;
     this.peers = peers;
@@ -123,9 +121,7 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
       countedLevel = OptionalInt.of(level);
       countedFromNanos = now;
     }
-    boolean isDue =
-        isNewAndComplete(state.get())
-            || now - countedFromNanos >= after.apply(state.get().level()).toNanos();
+    boolean isDue = isNewAndComplete(state.get()) || now - countedFromNanos >= after.toNanos();
     if (isDue && !isRunning && refusal(state.get(), level).isEmpty()) {
       isRunning = true;
       hasTried = true;

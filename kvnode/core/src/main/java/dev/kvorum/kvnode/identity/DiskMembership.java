@@ -3,14 +3,12 @@ package dev.kvorum.kvnode.identity;
 import dev.kvorum.kvnode.log.DataDirectory;
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.log.DiskFile;
-import dev.kvorum.kvnode.log.NodeIdentity;
 import dev.kvorum.kvnode.log.NodeIdentityStore;
 import dev.kvorum.kvnode.log.PeerTimes;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.peer.SuspensionStore;
 import java.io.IOException;
 import java.util.List;
@@ -258,17 +256,12 @@ public final class DiskMembership {
               + ", but map.json is missing or of another: a part of the data directory is lost."
               + " Move it aside and start the node empty");
     }
-    NodeIdentity self = home.identity();
-    long known = cluster.get().node(self.nodeId()).map(NodeInfo::boot).orElse(0L);
-    new SuspensionFile(disk).carryOver(self.bootCounter(), known);
   }
 
-  /**
-   * Writes the state first, then the membership: after a crash in between, the next start repeats
-   * both.
-   */
+  /** Writes the membership last: after a crash before it, the next start repeats all. */
   private void store(ClusterState state) throws IOException {
     cache.write(state);
+    home.recordLevel(state.level());
     boolean hasNoNodeRun = state.nodes().stream().allMatch(node -> node.boot() == 0);
     if (hasNoNodeRun && home.identity().clusterId().isEmpty()) {
       home.recordFounding(state.clusterId().toString(), build);

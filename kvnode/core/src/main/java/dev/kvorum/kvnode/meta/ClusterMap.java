@@ -34,6 +34,12 @@ public final class ClusterMap {
     return level == FeatureLevel.FIRST || level <= enforcedLevel && isUsed(level);
   }
 
+  /** Whether this node has a map whose level is too low to serve. */
+  public boolean isBelowFloor() {
+    Optional<ClusterState> state = state();
+    return state.isPresent() && state.get().level() < FeatureLevel.OLDEST;
+  }
+
   /** Whether the cluster uses a feature level, though this node may have to prepare for it. */
   public boolean isUsed(int level) {
     return state().filter(known -> known.level() >= level).isPresent();

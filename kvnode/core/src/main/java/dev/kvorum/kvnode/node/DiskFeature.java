@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.identity.DiskMembership;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 
 /** Keeps the cluster's map and its feature level on the disk. */
@@ -10,7 +9,6 @@ final class DiskFeature implements NodeFeature {
   private final NodeServices node;
   private final DiskMembership membership;
   private final DeferredWrites deferredWrites;
-  private volatile boolean allowsCleanups;
 
   DiskFeature(NodeServices node, DiskMembership membership) {
     this.node = node;
@@ -39,7 +37,6 @@ final class DiskFeature implements NodeFeature {
     if (state.level() > membership.level()) {
       prepareLevel(state.level(), () -> {}, () -> {});
     }
-    wakeReplicasAtNewLevel();
   }
 
   /** The disk comes first: an older version must not open it once new formats may arrive. */
@@ -73,15 +70,6 @@ final class DiskFeature implements NodeFeature {
   void enforceLevel(int level) {
     node.peers().requireLevel(level);
     node.map().setEnforcedLevel(level);
-    wakeReplicasAtNewLevel();
-  }
-
-  /** A quiescent shard may have something to clean up now. */
-  private void wakeReplicasAtNewLevel() {
-    if (!allowsCleanups && node.map().allows(FeatureLevel.CLEANUPS)) {
-      allowsCleanups = true;
-      node.local().replicas().forEach(replica -> replica.execute(() -> {}));
-    }
   }
 
   /** A fenced node keeps its old map, by which a salvage finds the lost shard. */

@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.node;
 
 import dev.kvorum.client.tls.TlsFileException;
-import dev.kvorum.kvnode.access.AccessMode;
 import dev.kvorum.kvnode.admission.Sharing;
 import dev.kvorum.kvnode.compare.ComparisonOptions;
 import dev.kvorum.kvnode.config.NodeConfig;
@@ -15,7 +14,6 @@ import dev.kvorum.kvnode.identity.NodeDisk;
 import dev.kvorum.kvnode.kube.PodDiscovery;
 import dev.kvorum.kvnode.log.DataDirectoryException;
 import dev.kvorum.kvnode.log.DiskSpace;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.log.WalListener;
 import dev.kvorum.kvnode.log.WalWriter;
@@ -251,13 +249,6 @@ public final class Node implements AutoCloseable {
     disk.close();
   }
 
-  /** Enforced access needs users, and no version without them can be a node (safety rule S11). */
-  private static Duration finishUpgradeAfter(NodeConfig config, int level) {
-    return config.security().access() == AccessMode.ENFORCED && level < FeatureLevel.USERS
-        ? Duration.ZERO
-        : config.finishUpgradeAfter();
-  }
-
   private static NodeComponents.Options options(
       NodeConfig config, NodeWal log, RepairPolicy repairs) {
     return new NodeComponents.Options(
@@ -265,7 +256,8 @@ public final class Node implements AutoCloseable {
         RaftOptions.DEFAULT,
         ReplicaContext.Limits.DEFAULT.withFreeBytesMin(log.space().limits().clearBytes()),
         BalancerLimits.DEFAULT.deadAfter(config.deadAfter().toMillis()),
-        level -> finishUpgradeAfter(config, level),
+        config.finishUpgradeAfter(),
+        config.upgradeWithout(),
         config.sweepInterval(),
         config.outageLimit(),
         ComparisonOptions.of(config.compareInterval()),

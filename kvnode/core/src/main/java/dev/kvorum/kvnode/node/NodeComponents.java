@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.admission.Sharing;
 import dev.kvorum.kvnode.backup.BackupControl;
 import dev.kvorum.kvnode.compare.ComparisonOptions;
 import dev.kvorum.kvnode.control.FeatureLevelUpgrade;
+import dev.kvorum.kvnode.control.FloorUpgrade;
 import dev.kvorum.kvnode.control.JoinQueue;
 import dev.kvorum.kvnode.control.NodeReporter;
 import dev.kvorum.kvnode.control.OutageRequests;
@@ -45,7 +46,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.IntFunction;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -58,7 +59,9 @@ public final class NodeComponents {
    * @param limits of each replica
    * @param balancer used while this node leads meta
    * @param finishUpgradeAfter how long all nodes run a new version before the cluster uses its
-   *     formats, by the level that it uses now
+   *     formats
+   * @param upgradeWithout the ordinals of missing nodes, without which the cluster may rise to the
+   *     floor
    * @param outageLimit the longest outage that counts against TTLs without consent
    */
   public record Options(
@@ -66,7 +69,8 @@ public final class NodeComponents {
       RaftOptions raft,
       ReplicaContext.Limits limits,
       BalancerLimits balancer,
-      IntFunction<Duration> finishUpgradeAfter,
+      Duration finishUpgradeAfter,
+      Set<Integer> upgradeWithout,
       Duration sweepInterval,
       Duration outageLimit,
       ComparisonOptions comparisons,
@@ -82,6 +86,8 @@ public final class NodeComponents {
   private final HealthFeature health;
   private final TimeStatusFeature time;
   private final ControlFeature control;
+  private final ClusterMapListener connections;
+  private final FloorUpgrade floor;
   private final BackupFeature backups;
   private final AdmittingStore admitting;
   private final List<NodeFeature> features;
@@ -124,6 +130,15 @@ public final class NodeComponents {
     var leaderless = new LeaderlessFeature(node, versions);
     var raft = RaftRequestFeature.of(node);
     control = new ControlFeature(node, reporter, joinQueue, disk, hosting.contradictions());
+    connections = new ClusterMapListener(self, platform.termination(), node.peers());
+    var floorTools =
+        new FloorUpgrade.Tools(
+            connections,
+            this::openAtFloor,
+            node.router()::change,
+            node.deadlines(),
+            node.threads());
+    floor = new FloorUpgrade(node.context(), node.peers(), floorTools, options.upgradeWithout());
     backups = BackupFeature.of(node, leaderless.store(), hosting);
     var stores =
         new KeyspaceStores(
@@ -161,21 +176,24 @@ public final class NodeComponents {
   public void start() {
     node.platform().start("deadlines", node.deadlines());
     disk.enforceLevel(membership.level());
-    node.map()
-        .addListener(
-            new ClusterMapListener(node.self(), node.platform().termination(), node.peers()));
+    node.map().addListener(connections);
     node.map().addListener(disk::followLevel);
     membership.cluster().ifPresent(node.map()::update);
     health
         .monitor()
         .tick(node.platform().clock().nanos()); // no node gets an answer without the log's damage
     node.peers().accept(); // before replicas are opened, which may take long
-    membership.cluster().ifPresent(this::openReplicas);
+    membership.cluster().ifPresent(this::openUnlessBelowFloor);
   }
 
   /** At every tick, on the replicas' thread. */
   public void tick(long now) {
     node.clock().away().tick(node.events());
+    floor.tick(now);
+    if (node.map().isBelowFloor() && !hosting.isOpen()) {
+      disk.tick(now); // the mark of the floor may wait for space
+      return;
+    }
     for (NodeFeature feature : features) {
       feature.tick(now);
     }
@@ -195,8 +213,9 @@ public final class NodeComponents {
               } catch (IOException e) {
                 throw new UncheckedIOException("the cluster's map can't be written", e);
               }
+              disk.enforceLevel(membership.level());
               node.peers().join(state.clusterId());
-              openReplicas(state);
+              openUnlessBelowFloor(state);
             });
   }
 
@@ -231,7 +250,10 @@ public final class NodeComponents {
   /** The keys of all shards, for clients. */
   public KeyValueStore store() {
     return new SuspendableStore(
-        admitting, node.peers()::isSuspended, node.returnCheck()::await, node.clock());
+        admitting,
+        () -> node.peers().isSuspended() || node.map().isBelowFloor(),
+        node.returnCheck()::await,
+        node.clock());
   }
 
   Sharing sharing() {
@@ -284,6 +306,10 @@ public final class NodeComponents {
     return control.levels();
   }
 
+  public FloorUpgrade floor() {
+    return floor;
+  }
+
   OverviewSource overviewSource(Deployment deployment) {
     return new NodeOverviewSource(
         deployment,
@@ -312,6 +338,27 @@ public final class NodeComponents {
   /** Whether the node belongs to a cluster and has opened its replicas. */
   boolean hasOpenedReplicas() {
     return hosting.isOpen();
+  }
+
+  private void openUnlessBelowFloor(ClusterState state) {
+    if (state.level() >= FeatureLevel.OLDEST) {
+      openReplicas(state);
+    } else {
+      node.map().update(state);
+    }
+  }
+
+  /**
+   * A founder has opened its replicas already if its cluster only turns out to be below the floor.
+   */
+  private void openAtFloor() {
+    disk.write(
+        "the floor of feature levels",
+        () -> {
+          membership.raiseLevel(FeatureLevel.OLDEST);
+          disk.enforceLevel(membership.level());
+          membership.cluster().filter(_ -> !hosting.isOpen()).ifPresent(this::openReplicas);
+        });
   }
 
   private void openReplicas(ClusterState state) {

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.health.KnownHealth;
 import dev.kvorum.kvnode.identity.NodeDisk;
 import dev.kvorum.kvnode.kube.PodDiscovery;
 import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.ShardLoss;
@@ -58,10 +59,11 @@ final class NodeReadiness {
     if (core.isDraining()) {
       return Phase.DRAINING;
     }
-    if (!core.hasOpenedReplicas() || termination.hasWithdrawn()) {
+    ClusterMap map = core.context().map();
+    if (map.state().isEmpty() || termination.hasWithdrawn()) {
       return Phase.WAITING_TO_JOIN;
     }
-    if (lanes.isSuspended()) {
+    if (!core.hasOpenedReplicas() || map.isBelowFloor() || lanes.isSuspended()) {
       return Phase.STARTING;
     }
     if (disability().isPresent()) {
@@ -108,7 +110,6 @@ final class NodeReadiness {
           own.logDamage() + "; it joins as a new node when the others have all its data");
     }
     return own.isDisabled()
-            && core.context().map().allows(FeatureLevel.HEALTH)
             && own.reached().stream().anyMatch(other -> !health.of(other).isDisabled())
         ? Optional.of(
             "its disk hangs: a write to the log has not returned for %d s"
@@ -132,6 +133,7 @@ final class NodeReadiness {
           lanes
               .suspension()
               .map(why -> "it waits until a majority of meta's voters lets it in: " + why + SALVAGE)
+              .or(core.floor()::reasonToWait)
               .orElseGet(this::missing);
       case WARMING_UP ->
           "the node warms up, so that its first clients get quick answers; it already votes,"
@@ -146,6 +148,9 @@ final class NodeReadiness {
   }
 
   private String missing() {
+    if (knowsLeaders() && core.context().map().isBelowFloor()) {
+      return "waiting until the cluster has risen to feature level " + FeatureLevel.OLDEST;
+    }
     return knowsLeaders() && core.levels().isPendingInNewCluster()
         ? "waiting for the other nodes of the new cluster"
         : missingLeaders();

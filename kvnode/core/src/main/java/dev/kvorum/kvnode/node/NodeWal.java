@@ -4,7 +4,6 @@ import dev.kvorum.kvnode.identity.DiskMembership;
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.log.DiskSpace;
 import dev.kvorum.kvnode.log.DiskSpaceMonitor;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.log.WalDamagedException;
 import dev.kvorum.kvnode.log.WalListener;
@@ -40,11 +39,7 @@ public record NodeWal(Wal wal, Optional<String> damage) {
       wal = Wal.open(disk, options, listener);
     } catch (WalDamagedException e) {
       boolean othersCanHelp =
-          membership
-              .cluster()
-              .filter(
-                  cluster -> cluster.nodes().size() > 1 && cluster.level() >= FeatureLevel.REPAIRS)
-              .isPresent();
+          membership.cluster().filter(cluster -> cluster.nodes().size() > 1).isPresent();
       if (e.damage().isEmpty() || repairs.judge(othersCanHelp) != NodeHealth.Repair.AUTOMATIC) {
         throw e;
       }

@@ -61,7 +61,7 @@ final class RunningTimeFeature implements NodeFeature {
 
   @Override
   public void tick(long now) {
-    if (now - nextCheck < 0 || isWriting || !node.map().allows(FeatureLevel.RUNNING_TIMES)) {
+    if (now - nextCheck < 0 || isWriting || !node.map().allows(FeatureLevel.OLDEST)) {
       return;
     }
     nextCheck = now + CHECK_NANOS;

@@ -19,12 +19,13 @@ record Hello(
     Run run) {
 
   /**
-   * What a node says about its process from feature level 7 on.
+   * What a node says about its process.
    *
    * @param id a random number that differs for each process
    * @param seconds the running time that the sender shows to the expected node
    */
   record Run(long id, long seconds) {
+    /** From a node of 0.7.0 that knows of no cluster at level 7 yet, or from an older one. */
     static final Run UNTOLD = new Run(0, 0);
   }
 

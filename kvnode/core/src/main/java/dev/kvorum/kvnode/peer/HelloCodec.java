@@ -10,8 +10,8 @@ import java.util.UUID;
 /**
  * The handshake as bytes. Hello: u64 node, u64 boot, u8 1 if in a cluster, u64 and u64 cluster id,
  * u8 purpose, u64 expected node, u32 level, u16 port (0: none), u16 length and UTF-8 of the host.
- * From feature level 7 on, u64 id of the process and u64 running time follow. Refused: u8 reason,
- * u16 length and UTF-8 of why.
+ * The u64 id of the process and the u64 running time may follow. Refused: u8 reason, u16 length and
+ * UTF-8 of why.
  */
 final class HelloCodec {
 

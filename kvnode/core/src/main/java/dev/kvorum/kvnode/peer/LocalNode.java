@@ -30,12 +30,13 @@ final class LocalNode {
   private final RunningTimes runningTimes = new RunningTimes();
   private final long runId = ThreadLocalRandom.current().nextLong();
   private final DiskCopies copies;
+  private final RefusedLevels refusedLevels;
   private final ClusterMembership clusterMembership;
   private final Runnable suspended;
 
   private volatile PeerIdentity peerIdentity;
   private volatile List<Long> removed = List.of();
-  private volatile int requiredLevel;
+  private volatile int requiredLevel = FeatureLevel.OLDEST;
   private volatile Optional<PeerAddress> listening = Optional.empty();
 
   /** The boot that others see: that of the refusal while a stored suspension lasts. */
@@ -48,6 +49,7 @@ final class LocalNode {
    */
   LocalNode(PeerSettings settings, PeerEvents events, Runnable suspended, LongSupplier nanos) {
     this.copies = new DiskCopies(nanos);
+    this.refusedLevels = new RefusedLevels(nanos);
     this.settings = settings;
     this.events = events;
     this.suspended = suspended;
@@ -79,10 +81,7 @@ final class LocalNode {
 
   Hello hello(Hello.Purpose purpose, long expected) {
     var shown = new PeerIdentity(peerIdentity.node(), peerIdentity.cluster(), shownBoot);
-    Hello.Run run =
-        requiredLevel < FeatureLevel.RUNNING_TIMES
-            ? Hello.Run.UNTOLD
-            : new Hello.Run(runId, runningTimes.with(expected).shown());
+    var run = new Hello.Run(runId, runningTimes.with(expected).shown());
     return new Hello(shown, purpose, expected, settings.level(), listening, run);
   }
 
@@ -120,9 +119,13 @@ final class LocalNode {
     return settings.level();
   }
 
-  /** Refuses nodes that don't support this feature level. */
+  /** Refuses nodes that don't support this feature level, or the floor. */
   void requireLevel(int level) {
-    requiredLevel = level;
+    requiredLevel = Math.max(level, FeatureLevel.OLDEST);
+  }
+
+  Map<Long, Integer> refusedLevels() {
+    return refusedLevels.recent();
   }
 
   /** Whether a node of this feature level may talk to this one. */
@@ -157,10 +160,13 @@ final class LocalNode {
     return isRemoved(node) ? Optional.of(PeerAdmission.removed(node)) : Optional.empty();
   }
 
-  private Optional<PeerRefusal> oldLevel(Hello hello) {
-    return isSufficient(hello.level())
-        ? Optional.empty()
-        : Optional.of(PeerAdmission.oldLevel(hello, requiredLevel));
+  /** The reason to refuse a node whose version is too old. */
+  Optional<PeerRefusal> oldLevel(Hello hello) {
+    if (isSufficient(hello.level())) {
+      return Optional.empty();
+    }
+    refusedLevels.add(hello.self().node(), hello.level());
+    return Optional.of(PeerAdmission.oldLevel(peerIdentity, hello, requiredLevel));
   }
 
   /** One-shot requests are exempt: otherwise two suspended nodes would never let each other in. */

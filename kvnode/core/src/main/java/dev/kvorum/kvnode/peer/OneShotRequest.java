@@ -28,8 +28,11 @@ final class OneShotRequest implements Runnable {
 
   private PeerResponse answer() {
     try (PeerChannel channel = local.dialer().dial(address)) {
-      Handshake.ask(channel, local.hello(Hello.Purpose.ONE_SHOT, 0), local.limits());
-      return ask(channel);
+      Hello theirs = Handshake.ask(channel, local.hello(Hello.Purpose.ONE_SHOT, 0), local.limits());
+      return local
+          .oldLevel(theirs)
+          .<PeerResponse>map(refusal -> new PeerResponse.NotTaken(refusal.because()))
+          .orElseGet(() -> ask(channel));
     } catch (RefusedException e) {
       local.refusedBy(NOBODY, e.refusal());
       return new PeerResponse.NotTaken(e.refusal().because());

@@ -94,15 +94,14 @@ final class PeerAdmission {
             .formatted(name(node)));
   }
 
-  /** The refusal of a node whose version doesn't know the feature level of the cluster. */
-  static PeerRefusal oldLevel(Hello hello, int required) {
+  static PeerRefusal oldLevel(PeerIdentity self, Hello hello, int required) {
     return new PeerRefusal(
         Reason.OLD_LEVEL,
-        "node %s runs a version of feature level %d, and the cluster uses level %d: start it with %s or newer"
+        "node %s runs %s, and node %s works only beside %s or newer: docs/operate/upgrading.md"
             .formatted(
                 name(hello.self().node()),
-                hello.level(),
-                required,
+                FeatureLevel.release(hello.level()),
+                name(self.node()),
                 FeatureLevel.release(required)));
   }
 

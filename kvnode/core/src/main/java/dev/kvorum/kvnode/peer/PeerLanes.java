@@ -188,6 +188,11 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
   }
 
   @Override
+  public Map<Long, Integer> refusedLevels() {
+    return local.refusedLevels();
+  }
+
+  @Override
   public void join(UUID cluster) {
     local.join(cluster);
     links.values().stream().flatMap(link -> link.lanes().stream()).forEach(PeerLane::retry);
@@ -336,7 +341,7 @@ public final class PeerLanes implements PeerNetwork, PeerProbe, AutoCloseable {
    * {@link #accept}. Otherwise:
    *
    * <ol>
-   *   <li>A node starts suspended, and asks before it enforces its feature level.
+   *   <li>A node starts suspended, and asks before it has read its running times from its disk.
    *   <li>Its hellos lack its running time, so the others refuse it as an old copy.
    *   <li>The node gives its sound disk up.
    * </ol>

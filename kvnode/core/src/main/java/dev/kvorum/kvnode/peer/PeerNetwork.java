@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.peer;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.UUID;
 
@@ -43,6 +44,9 @@ public interface PeerNetwork extends Peers, AddressBook, JoinTransport {
    */
   OptionalInt level(long node);
 
+  /** The same for the nodes that this one has refused for their level in the last seconds. */
+  Map<Long, Integer> refusedLevels();
+
   /**
    * A boot counter that the cluster remembers: an older one of that node is refused (safety rule
    * 3).
@@ -55,7 +59,7 @@ public interface PeerNetwork extends Peers, AddressBook, JoinTransport {
   /**
    * A node has answered a ping.
    *
-   * @param runningSeconds the running time that it has shown; 0 below feature level 7
+   * @param runningSeconds the running time that it has shown
    */
   void answered(long node, long runningSeconds);
 

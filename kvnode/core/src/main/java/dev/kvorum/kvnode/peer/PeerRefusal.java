@@ -17,7 +17,7 @@ public record PeerRefusal(Reason reason, String because) {
     return reason == Reason.OLD_BOOT || reason == Reason.REMOVED;
   }
 
-  /** The code is part of the wire format: never renumber. */
+  /** The code is part of the wire format: never renumber. 6 is no longer used. */
   public enum Reason {
     /** A reason that only a newer version knows. */
     OTHER(0),
@@ -33,8 +33,6 @@ public record PeerRefusal(Reason reason, String because) {
      * seen, or its original still answers (safety rules 3 and 3a).
      */
     OLD_BOOT(5),
-    /** Sent by 0.1.0 only; later versions just close the connection. */
-    TOO_MANY_CONNECTIONS(6),
     /** The receiver can't parse the data; the sender may have a newer version. */
     PROTOCOL(7),
     /** The node was removed from the cluster: its id never comes back (safety rules 2 and 3). */

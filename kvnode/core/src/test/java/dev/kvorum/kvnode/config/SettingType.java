@@ -24,6 +24,7 @@ public enum SettingType {
       "db1:7081,db2"),
   PORT("\\d+", "client-port admin-port peer-port client-tls-port admin-tls-port", "7181"),
   NUMBER("\\d+", "form-shards form-replication-factor ordinal replica-threads", "1"),
+  NUMBERS("\\d+(,\\d+)*", "upgrade-without", "2", "3,4"),
   DURATION(
       "\\d+ms",
       "sync-interval request-timeout drain-timeout idle-timeout dead-after sweep-interval"

@@ -85,6 +85,10 @@ public final class SimulatedAdmission {
     return local.level();
   }
 
+  public Map<Long, Integer> refusedLevels() {
+    return local.refusedLevels();
+  }
+
   public void requireLevel(int level) {
     local.requireLevel(level);
   }

@@ -55,10 +55,7 @@ public final class BootstrapPeers {
         THREADS);
   }
 
-  /**
-   * Nodes of the first release don't know the question, but nodes of all releases identify
-   * themselves.
-   */
+  /** A node that refuses the question, or is too old to be asked, still identifies itself. */
   private BootstrapPeer identify(PeerAddress place, String why) {
     try {
       PeerIdentity there = probe.identify(place);

@@ -396,7 +396,7 @@ public final class Router implements KeyValueStore {
   }
 
   private Outcome.Refusal notAllowed(int featureLevel) {
-    if (map.state().isEmpty()) {
+    if (map.state().isEmpty() || map.isBelowFloor()) {
       return new Outcome.NotAMember();
     }
     // Where the cluster uses it, this node will soon be prepared.

@@ -13,6 +13,7 @@ import dev.kvorum.kvnode.peer.SuspensionStore;
 import dev.kvorum.kvnode.raft.Message;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.UUID;
 
@@ -89,6 +90,11 @@ final class SimPeers implements PeerNetwork {
             .with(other)
             .map(process -> OptionalInt.of(process.admission().level()))
             .orElse(OptionalInt.empty());
+  }
+
+  @Override
+  public Map<Long, Integer> refusedLevels() {
+    return admission.refusedLevels();
   }
 
   @Override

@@ -104,7 +104,7 @@ public final class OutcomeResponses {
   private static final HttpResponse.Whole NOT_A_MEMBER =
       problem(
           ProblemType.NOT_READY,
-          "Nothing was done. This node belongs to no cluster: ask another one. GET /admin/status on"
+          "Nothing was done. This node takes no part in a cluster: ask another one. GET /admin/status on"
               + " the admin port says what it waits for.");
   private static final HttpResponse.Whole FEATURE_NOT_ENABLED =
       problem(

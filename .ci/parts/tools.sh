@@ -9,7 +9,7 @@ missing_for() {
     lint | other-clients) has go npm && has_python || echo 'Go, Node.js and Python with venv' ;;
     clients) has go && has_python || echo 'Go, and Python with venv' ;;
     neighbours) has go gcc && has_python || echo 'Go, gcc, and Python with venv' ;;
-    cluster-clients) has go gcc && has_python && has_python_headers || echo 'Go, gcc, and Python with venv and its headers' ;;
+    cluster-clients) has go gcc && has_python && can_build_uwsgi || echo 'Go, gcc, Python with venv, and python3.14 with venv and its headers' ;;
     java-17) [ -n "$(java_17)" ] || echo 'a Java 17 in /usr/lib/jvm or JAVA_HOME_17_X64' ;;
     backup-drill | process-backups) has minio || has micromamba || echo 'minio, or micromamba to fetch it' ;;
     long-storage | process-faults | process-damage | process-dates | process-files) has gcc || echo 'gcc' ;;
@@ -34,7 +34,10 @@ has() { hash "$@" 2>/dev/null; }
 
 has_python() { python3 -c 'import ensurepip' 2>/dev/null; }
 
-has_python_headers() { [ -f "$(python3 -c 'import sysconfig; print(sysconfig.get_path("include"))')/Python.h" ]; }
+can_build_uwsgi() (
+  cd clients/python/tests/servers || exit
+  [ -f "$("python$(<.python-version)" -c 'import ensurepip, sysconfig; print(sysconfig.get_path("include"))' 2>/dev/null)/Python.h" ]
+)
 
 # A newer JDK won't do, because the formatter and the linters use the classes of this compiler.
 use_jdk_25() {

@@ -10,6 +10,9 @@ runs:
         cache: false
     - uses: actions/setup-python@v6
       with:
+        python-version-file: clients/python/tests/servers/.python-version
+    - uses: actions/setup-python@v6 # the last one becomes python3
+      with:
         python-version-file: .python-version
     - uses: actions/setup-node@v5
       with:

@@ -57,9 +57,6 @@ updates:
         patterns: ["*"]
         update-types: [minor, patch]
     ignore:
-      # The benchmarks compare Kvorum with etcd 3.6, so they use the client of 3.6.
-      - dependency-name: "go.etcd.io/etcd/*"
-        update-types: ["version-update:semver-major", "version-update:semver-minor"]
       # This is the Go client of this repository.
       - dependency-name: kvorum.dev/kvorum
 

@@ -34,7 +34,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # tests take files from earlier releases, and .ci/shell-lint compares with one
+          fetch-depth: 0 # tests take files from earlier releases
       - uses: ./.github/actions/tools
       - if: contains(matrix.parts, 'on-kubernetes')
         uses: ./.github/actions/k3s

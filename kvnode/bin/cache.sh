@@ -48,6 +48,7 @@ is_due() {
 }
 
 # Lets the JVM look on while a node starts and works, and keep what it learned for later starts.
+# shellcheck disable=SC2030 # only this subshell needs scratch
 make_cache() {
   (
     if command -v flock >/dev/null; then
@@ -73,6 +74,7 @@ make_cache() {
 }
 
 # train CLASS CACHE: a cache of another build doesn't stay if this fails.
+# shellcheck disable=SC2031 # it runs in the subshell that sets scratch
 train() {
   "$java/bin/java" -XX:AOTCacheOutput="$scratch/$1.aot" "@$jvm_options" "-Djava.library.path=$program/lib" -Xmx256m -cp "$jar" \
     "dev.kvorum.kvnode.$1" "$scratch" </dev/null >>"$folder/$name.log" 2>&1 9>&- && mv "$scratch/$1.aot" "$2" 2>/dev/null && return
@@ -81,6 +83,7 @@ train() {
 }
 
 # Caches of runtimes and installations that are gone.
+# shellcheck disable=SC2094 # a file that is open may be deleted
 drop_orphans() {
   local each file
   for each in "$folder"/kvnode-*.tried; do

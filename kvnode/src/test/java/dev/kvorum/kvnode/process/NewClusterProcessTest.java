@@ -28,7 +28,7 @@ class NewClusterProcessTest {
       long since = System.nanoTime();
       ProcessCluster.await("a node is ready", () -> cluster.isReady(0));
       try (var http = new RawHttp(cluster.clientPort(0), 60_000)) {
-        var answer = http.send("PUT", "/kv/default/first?ttl=1h", Map.of(), "value");
+        var answer = http.send("PUT", "/kv/default/first?ttl=keep", Map.of(), "value");
         boolean hasGivenUpWaiting = System.nanoTime() - since > Duration.ofSeconds(10).toNanos();
         if (answer.status() > 501 || (answer.status() == 501 && hasGivenUpWaiting)) {
           throw new OutOfTime("the machine is too busy: " + answer);
@@ -46,7 +46,7 @@ class NewClusterProcessTest {
       cluster.kill(2);
       ProcessCluster.await("two nodes are ready", () -> cluster.isReady(0) && cluster.isReady(1));
       assertEquals(
-          FeatureLevel.FIRST, cluster.admin(0, "GET", "/admin/upgrade").path("level").asInt());
+          FeatureLevel.OLDEST, cluster.admin(0, "GET", "/admin/upgrade").path("level").asInt());
       cluster.kill(0);
       cluster.start(0);
       ProcessCluster.await("a majority is ready", () -> cluster.isReady(0));

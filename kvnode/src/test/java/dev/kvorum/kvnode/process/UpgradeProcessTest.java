@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class UpgradeProcessTest {
 
   private static final int NODES = 3;
-  private static final int RELEASED_LEVEL = FeatureLevel.NEWEST - 1;
+  private static final int RELEASED_LEVEL = FeatureLevel.OLDEST;
   private static final int KEYS_PER_STEP = 10;
   private static final int VALUES_OF_A_KIND = 40;
   private static final List<String> KEYSPACES =
@@ -76,7 +76,6 @@ class UpgradeProcessTest {
     upgrade(Map.of("Authorization", "Bearer " + kv("tokens", "create", "writer").strip()));
   }
 
-  /** The release keeps no record of the replicas that need each other, and drops this build's. */
   @Test
   void nodesAreUpgradedGoBackAndAreUpgradedAgainWithinOneSplitAndOneMerge() throws Exception {
     flags = List.of("--background-rate=1Mi");
@@ -231,10 +230,7 @@ class UpgradeProcessTest {
   }
 
   private static ProcessBuilder released(List<String> arguments) {
-    var builder = new ProcessBuilder(System.getProperty("process.released"));
-    builder.command().addAll(arguments);
-    builder.environment().put("KVORUM_JAVA_OPTS", "-Xmx192m -XX:TieredStopAtLevel=1");
-    return builder;
+    return ReleasedNode.LAST.command(arguments);
   }
 
   private List<String> withFlags(List<String> arguments) {

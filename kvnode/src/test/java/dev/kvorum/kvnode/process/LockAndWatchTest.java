@@ -59,7 +59,10 @@ class LockAndWatchTest {
       var writers = new KeyWriters(cluster, WRITERS);
       var holders =
           IntStream.range(0, HOLDERS)
-              .mapToObj(holder -> CompletableFuture.supplyAsync(() -> holdOften(cluster, holder)))
+              .mapToObj(
+                  holder ->
+                      CompletableFuture.supplyAsync(
+                          () -> holdOften(cluster, holder), Thread.ofPlatform()::start))
               .toList();
       for (int kill = 0; kill < KILLS; kill++) {
         int node = kill % cluster.size();

@@ -16,7 +16,7 @@
  * @property {Shard[]} shards
  * @property {{ running: Operation[], ended: Operation[] }} operations
  * @property {{ level: number, newestLevel: number, obstacle?: string }} [upgrade]
- * @property {Comparison} [comparison]
+ * @property {Comparison} comparison
  * @property {{ stepMillis: number, slotsMax: number, points: Point[] }} samples
  * @property {ClusterEvent[]} events
  */
@@ -29,7 +29,7 @@
 /**
  * @typedef {{ id: string, ordinal: number, name: string, address: string, zone: string,
  *   membership: 'member' | 'draining' | 'dead' | 'dead-draining',
- *   state: 'ready' | 'starting' | 'warming-up' | 'unhealthy' | 'stopping' | 'silent' | 'old',
+ *   state: 'ready' | 'starting' | 'warming-up' | 'unhealthy' | 'stopping' | 'silent',
  *   detail?: string, adminUrl?: string,
  *   replicas: number, leaders: number, version?: string, level?: number, shouldNotLead?: string,
  *   replaced?: boolean,

@@ -120,8 +120,8 @@ export class Draft {
     if (this.ttl || !this.original) return this.ttl;
     const { expiresAtMillis } = stored ?? this.original;
     if (expiresAtMillis !== undefined) return ttlUntil(expiresAtMillis);
-    // Without "none" the keyspace's default would apply. Feature level 1 has neither.
-    return live.overview?.cluster.level === 1 ? undefined : "none";
+    // Without "none" the keyspace's default would apply.
+    return "none";
   }
 
   /** kv takes "-" for standard input, and "@" for a file. */

@@ -18,5 +18,5 @@ export function nodeState({ state, membership, silentMillis, replicas, disk }) {
   if (state === "stopping") return { word: "Stopping", tone: "warning" };
   if (disk?.writable === false) return { word: "Disk full", tone: "danger" };
   if (membership.endsWith("draining")) return { word: replicas ? "Draining" : "Drained" };
-  return state === "old" ? { word: "Older version" } : { word: "Ready", tone: "ok" };
+  return { word: "Ready", tone: "ok" };
 }

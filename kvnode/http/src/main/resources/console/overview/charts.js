@@ -45,8 +45,7 @@ export function chartsView() {
     const text = "Each node takes one every two seconds, and keeps them for 15 minutes.";
     return card({ title: "Load" }, empty({ icon: "activity", title: "No samples yet", text }));
   }
-  const hasOld = live.overview?.nodes.some((node) => node.state === "old");
-  const note = `${hasOld ? "Upgraded nodes" : "All nodes"}, ${count(span.millis / 60_000, "minute")}`;
+  const note = `All nodes, ${count(span.millis / 60_000, "minute")}`;
   return card(
     { title: "Load", note, actions: html`<small>Figures of ${clock(shown.atMillis)}</small>` },
     html`<div class="charts">${CHARTS.map((chart) => chartView(chart, span, shown))}</div>`,

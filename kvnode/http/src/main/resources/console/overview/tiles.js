@@ -69,10 +69,8 @@ function sparkline(
 }
 
 function comparisonTile(/** @type {Overview} */ { comparison, nowMillis }) {
-  const unfinished = "It needs kv upgrade finish first.";
-  const verdict = comparison?.verdict ?? "unknown";
+  const { verdict } = comparison;
   const note = () => {
-    if (!comparison) return unfinished;
     if (comparison.running) return "Comparing…";
     if (comparison.reason) return capital(comparison.reason);
     return comparison.oldestAtMillis && `Compared ${ago(nowMillis - comparison.oldestAtMillis)}`;
@@ -86,7 +84,7 @@ function comparisonTile(/** @type {Overview} */ { comparison, nowMillis }) {
     ${button({
       label: "Compare",
       small: true,
-      disabled: lacksAdmin("operate") ?? (comparison ? undefined : unfinished),
+      disabled: lacksAdmin("operate"),
       onClick: compare,
     })}
   </div>`;

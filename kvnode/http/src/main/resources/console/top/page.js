@@ -33,7 +33,7 @@ export const topPage = {
 function missingNotice(/** @type {Top} */ { missingNodes }) {
   if (!missingNodes.length) return nothing;
   const names = readable(missingNodes.map((node) => withNames(`node ${node}`)).join(", "));
-  return notice("warning", `Not counted: ${names}`, "Such a node is silent, or older than 0.5.0.");
+  return notice("warning", `Not counted: ${names}`, "Such a node doesn’t answer.");
 }
 
 function idle() {

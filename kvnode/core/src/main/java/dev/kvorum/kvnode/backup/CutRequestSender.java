@@ -1,12 +1,10 @@
 package dev.kvorum.kvnode.backup;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.peer.PeerNetwork;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.shard.route.DeadlineWatch;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /** Sends {@link CutRequest}s to nodes, this one included, and waits for their replies. */
@@ -49,16 +47,10 @@ public final class CutRequestSender {
   }
 
   private void send(Call call, long deadline, Consumer<CutReply> reply) {
-    OptionalInt level = peers.level(call.node());
     if (call.node() == context.self()) {
       here.answer(call.node(), call.request(), reply);
-    } else if (level.isEmpty()) {
+    } else if (peers.level(call.node()).isEmpty()) {
       reply.accept(failed(call, "isn't connected"));
-    } else if (level.getAsInt() < call.request().kind().level()) {
-      reply.accept(
-          failed(
-              call,
-              "runs %s, which makes no backups".formatted(FeatureLevel.release(level.getAsInt()))));
     } else {
       deadlines.request(
           peers,

@@ -336,7 +336,7 @@ public final class ClusterControl {
         .orElseGet(this::nowMillis);
   }
 
-  /** Until the first opening at level 6, only the keyspaces have such dates. */
+  /** A stored state may lack the date of the last opening. Then its keyspaces tell it. */
   private static long lastOpeningMillis(ClusterState state) {
     long stored = state.next().openedAtMillis();
     return stored != 0

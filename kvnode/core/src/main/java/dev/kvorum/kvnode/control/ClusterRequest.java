@@ -47,31 +47,25 @@ sealed interface ClusterRequest {
 
   /**
    * Asks for a node's part in forming a cluster. The answer is a {@link
-   * dev.kvorum.kvnode.control.bootstrap.BootstrapStatus}. Nodes of release 0.1.0 end the
-   * connection.
+   * dev.kvorum.kvnode.control.bootstrap.BootstrapStatus}.
    */
   record GetBootstrapStatus() implements ClusterRequest {}
 
-  /**
-   * Asks a node to prepare for a feature level. The answer is empty, and comes when it has. Nodes
-   * of release 0.1.0 end the connection.
-   */
+  /** Asks a node to prepare for a feature level. The answer is empty, and comes when it has. */
   record PrepareLevel(int level) implements ClusterRequest {}
 
-  /**
-   * Measures the round trip. The answer is the node's room for writes, which nodes of release 0.2.0
-   * leave out and ignore. Nodes of release 0.1.0 don't know it.
-   *
-   * @param wantsDate whether the answer is to have the node's date too
-   */
-  record Ping(boolean wantsDate) implements ClusterRequest {}
+  /** Measures the round trip. The answer is a {@link PingReply}. */
+  record Ping() implements ClusterRequest {
+
+    /** The one field of a ping. Any value asks for the date in the answer. */
+    private static final long WITH_DATE = 6;
+  }
 
   default byte[] encode() {
     return switch (this) {
       case GetNodeReport(long backNanos) -> bytes(PeerRequestKind.NODE_REPORT, backNanos);
       case GetClusterView _ -> bytes(PeerRequestKind.CLUSTER_VIEW);
-      case Ping(boolean wantsDate) ->
-          wantsDate ? bytes(PeerRequestKind.PING, FeatureLevel.DATES) : bytes(PeerRequestKind.PING);
+      case Ping _ -> bytes(PeerRequestKind.PING, Ping.WITH_DATE);
       case GetBootstrapStatus _ -> bytes(PeerRequestKind.BOOTSTRAP_STATUS);
       case TransferLeadership(long shard, long toReplica) ->
           bytes(PeerRequestKind.TRANSFER_LEADERSHIP, shard, toReplica);
@@ -117,7 +111,7 @@ sealed interface ClusterRequest {
       return switch (PeerRequestKind.of(in.get())) {
         case NODE_REPORT -> new GetNodeReport(in.getLong());
         case CLUSTER_VIEW -> new GetClusterView();
-        case PING -> new Ping(in.hasRemaining());
+        case PING -> new Ping();
         case BOOTSTRAP_STATUS -> new GetBootstrapStatus();
         case TRANSFER_LEADERSHIP -> new TransferLeadership(in.getLong(), in.getLong());
         case CLUSTER_MAP -> new GetClusterMap(in.getLong());

@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.health.ClusterClock;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaJson;
@@ -69,13 +68,12 @@ public final class ClusterRequestHandler implements RequestHandler {
             .ifPresent(replica -> replica.transferLeadership(OptionalLong.of(toReplica)));
         reply.send(NOTHING);
       }
-      case ClusterRequest.Ping(boolean wantsDate) ->
+      case ClusterRequest.Ping _ ->
           reply.send(
               new PingReply(
                       pressure.report(),
-                      Optional.of(local.health().own())
-                          .filter(_ -> map.allows(FeatureLevel.HEALTH)),
-                      wantsDate ? Optional.of(clock.report()) : Optional.empty(),
+                      Optional.of(local.health().own()),
+                      clock.report(),
                       runningTimes.with(node).shown())
                   .encode());
       case ClusterRequest.GetClusterMap(long than) -> reply.send(newerMap(than));

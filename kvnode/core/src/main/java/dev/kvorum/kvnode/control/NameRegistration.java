@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.control;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.shard.route.Router;
@@ -28,7 +27,7 @@ public final class NameRegistration {
   }
 
   public void tick(long now) {
-    if (now - nextAt >= 0 && node.map().allows(FeatureLevel.NODE_NAMES)) {
+    if (now - nextAt >= 0) {
       nextAt = now + ATTEMPT_NANOS;
       if (node.map()
           .state()

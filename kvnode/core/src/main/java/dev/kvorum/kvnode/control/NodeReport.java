@@ -5,7 +5,6 @@ import dev.kvorum.kvnode.meta.OmittedIfDefault;
 import dev.kvorum.kvnode.meta.OperationImpact;
 import dev.kvorum.kvnode.meta.UnwrittenShard;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.LeaderlessReport;
-import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardClock;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,11 +17,9 @@ import java.util.Set;
  * @param led the groups whose leader is on it
  * @param here the data replicas on it, by replica id
  * @param traffic its counters
- * @param roundTrips to other nodes; nodes of feature level 1 don't know it
- * @param warmingUp whether its JVM still compiles much; nodes of feature level 1 don't know it
- * @param capacity nodes below feature level 3 don't know it
- * @param copies nodes below feature level 5 don't know it
- * @param moved {@link Traffic#bytesMoved} by shard; nodes below feature level 5 don't know it
+ * @param roundTrips to other nodes
+ * @param warmingUp whether its JVM still compiles much
+ * @param moved {@link Traffic#bytesMoved} by shard
  */
 public record NodeReport(
     boolean stopping,
@@ -43,7 +40,7 @@ public record NodeReport(
    * @param reached the highest epoch that the shard has carried out
    * @param members by replica id
    * @param frozenIndex where its log was frozen for a merge, or 0
-   * @param clock one at most; nodes of feature level 1 don't know it
+   * @param clock one at most
    */
   public record ShardReport(
       long shard,
@@ -54,13 +51,21 @@ public record NodeReport(
       @OmittedIfDefault List<ShardClock> clock) {}
 
   /**
+   * The time by which a shard's keys expire. The format of a report has it, but no planner reads
+   * it.
+   *
+   * @param loggedMillis the stamp of the last entry
+   */
+  public record ShardClock(long millis, long loggedMillis, boolean hasDeadlines) {}
+
+  /**
    * @param epoch of the last step that it has applied
    * @param adopting whether it still reads the data of another replica on its node, or has to be
    *     cleaned
-   * @param bytes size of its engine; nodes of feature level 1 don't know it
+   * @param bytes size of its engine
    * @param leaderless one if the replica is leaderless, else none
-   * @param written whether it knows of a write; nodes below feature level 3 don't tell
-   * @param unwritten one if it knows of none, from feature level 3 on
+   * @param written whether it knows of a write
+   * @param unwritten one if it knows of none
    */
   public record ReplicaReport(
       long epoch,
@@ -112,7 +117,7 @@ public record NodeReport(
    * The increase since an earlier report, to be added to a receipt; everything if the node has
    * restarted since.
    *
-   * @param shards those whose bytes count, if the node tells them apart
+   * @param shards those whose bytes count
    */
   OperationImpact since(NodeReport earlier, Set<Long> shards) {
     boolean isRestarted =
@@ -126,7 +131,7 @@ public record NodeReport(
         traffic.requests - base.requests,
         traffic.failed - base.failed,
         traffic.longestPauseMillis,
-        moved.isEmpty() ? bytes : Math.clamp(ofShards, 0, bytes));
+        Math.clamp(ofShards, 0, bytes));
   }
 
   private long bytesMoved(Set<Long> shards) {

@@ -2,13 +2,13 @@ package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.control.NodeReport.MemberReport;
 import dev.kvorum.kvnode.control.NodeReport.ReplicaReport;
+import dev.kvorum.kvnode.control.NodeReport.ShardClock;
 import dev.kvorum.kvnode.control.NodeReport.ShardReport;
 import dev.kvorum.kvnode.control.NodeReport.Traffic;
 import dev.kvorum.kvnode.health.KnownHealth;
 import dev.kvorum.kvnode.meta.NodeCapacity;
 import dev.kvorum.kvnode.meta.UnwrittenShard;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.LeaderlessReport;
-import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardClock;
 import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.RegisterState;
 import dev.kvorum.kvnode.shard.machine.ShardState;
@@ -36,7 +36,7 @@ public final class NodeReporter {
   private final LocalShards local;
   private final Supplier<Set<Long>> adopting;
   private final BooleanSupplier stopping;
-  private final BooleanSupplier knowDetails;
+
   private final LongSupplier versionMillis;
   private final Meter meter;
   private volatile Optional<ObservedCluster> clusterView = Optional.empty();
@@ -58,50 +58,40 @@ public final class NodeReporter {
       return false;
     }
 
-    /** Unknown while some node may not understand it. */
     default NodeCapacity capacity() {
       return NodeCapacity.UNKNOWN;
     }
 
-    /** None while some node may not understand them. */
     default List<CopyReport> copies() {
       return List.of();
     }
 
-    /** None while some node may not understand them. */
     default List<NodeReport.ShardBytes> moved() {
       return List.of();
-    }
-
-    /** Whether all nodes understand reports that say which replicas were written. */
-    default boolean reportsWrites() {
-      return false;
     }
   }
 
   /** For a node without counters. */
   public NodeReporter(LocalShards local, Supplier<Set<Long>> adopting, BooleanSupplier stopping) {
-    this(local, adopting, stopping, () -> false, () -> 0, _ -> Traffic.NONE);
+    this(local, adopting, stopping, () -> 0, _ -> Traffic.NONE);
   }
 
   /**
    * @param adopting the replicas that still read the data of another one on this node, or have to
    *     be cleaned
    * @param stopping whether this node is shutting down
-   * @param knowDetails whether all nodes understand reports with the members of feature level 2
    * @param versionMillis the time from which this node gives versions to its writes
    */
   public NodeReporter(
       LocalShards local,
       Supplier<Set<Long>> adopting,
       BooleanSupplier stopping,
-      BooleanSupplier knowDetails,
       LongSupplier versionMillis,
       Meter meter) {
     this.local = local;
     this.adopting = adopting;
     this.stopping = stopping;
-    this.knowDetails = knowDetails;
+
     this.versionMillis = versionMillis;
     this.meter = meter;
   }
@@ -110,14 +100,14 @@ public final class NodeReporter {
    * @param backNanos the time since the same node asked last
    */
   NodeReport report(long backNanos) {
-    boolean isDetailed = knowDetails.getAsBoolean();
+
     return new NodeReport(
         stopping.getAsBoolean(),
         local.replicas().stream().filter(RaftReplica::leads).map(this::shard).toList(),
         here(),
         meter.traffic(backNanos),
-        isDetailed ? roundTrips() : List.of(),
-        isDetailed && meter.isWarmingUp(),
+        roundTrips(),
+        meter.isWarmingUp(),
         meter.capacity(),
         meter.copies(),
         meter.moved());
@@ -182,11 +172,10 @@ public final class NodeReporter {
     RaftReplica replica = read.replica();
     Optional<ShardState> state = read.state();
     if (state.isPresent()) {
-      long bytes = knowDetails.getAsBoolean() ? replica.engineBytes() : 0;
-      boolean reportsWrites = meter.reportsWrites();
+
       boolean isWritten = replica.machine().wasWritten(); // after the state, so it is no older
       List<UnwrittenShard> unwritten =
-          reportsWrites && !isWritten && replica.machine().isStillIn(state.get())
+          !isWritten && replica.machine().isStillIn(state.get())
               ? List.of(new UnwrittenShard(state.get().range(), state.get().settings()))
               : List.of();
       here.put(
@@ -194,9 +183,9 @@ public final class NodeReporter {
           new ReplicaReport(
               state.get().epoch(),
               busy.contains(replica.id()),
-              bytes,
+              replica.engineBytes(),
               read.leaderless(),
-              reportsWrites && isWritten,
+              isWritten,
               unwritten));
     }
   }
@@ -225,16 +214,11 @@ public final class NodeReporter {
         clock(replica));
   }
 
-  /**
-   * Deadlines need feature level 2, so all nodes can read the clock even if the map here is old.
-   */
   private List<ShardClock> clock(RaftReplica replica) {
     StateMachine machine = replica.machine();
     boolean hasDeadlines =
         machine.keyValues().filter(keys -> keys.removals().hasDeadlines()).isPresent();
-    return knowDetails.getAsBoolean() || hasDeadlines
-        ? List.of(new ShardClock(replica.stampMillis(), machine.stampMillis(), hasDeadlines))
-        : List.of();
+    return List.of(new ShardClock(replica.stampMillis(), machine.stampMillis(), hasDeadlines));
   }
 
   private static long frozenIndex(Optional<ShardState> state) {

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 
 /** Builds an observation of the cluster from the nodes' reports. */
@@ -31,19 +30,15 @@ final class ObservationBuilder {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final Map<Long, NodeReport> reports;
-  private final LongUnaryOperator ageNanos;
 
   private record Led(long node, ShardReport report) {}
 
   private final Map<Long, Led> leaders = new HashMap<>();
   private final Map<Long, ReplicaReport> here = new HashMap<>();
 
-  /**
-   * @param ageNanos of a node's report
-   */
-  ObservationBuilder(Map<Long, NodeReport> reports, LongUnaryOperator ageNanos) {
+  ObservationBuilder(Map<Long, NodeReport> reports) {
     this.reports = reports;
-    this.ageNanos = ageNanos;
+
     reports.values().forEach(report -> here.putAll(report.here()));
     reports.forEach(
         (node, report) ->
@@ -142,10 +137,7 @@ final class ObservationBuilder {
         led.node(),
         led.report().reached(),
         members,
-        frozen == 0 ? OptionalLong.empty() : OptionalLong.of(frozen),
-        led.report().clock().stream()
-            .findFirst()
-            .map(clock -> clock.after(ageNanos.applyAsLong(led.node()) / NANOS_PER_MILLI)));
+        frozen == 0 ? OptionalLong.empty() : OptionalLong.of(frozen));
   }
 
   private static boolean hasCarriedOut(ReplicaReport report, ShardDescriptor shard) {

@@ -31,9 +31,8 @@ import java.util.stream.Collectors;
  * @param nodes by id
  * @param shards by id; those without a leader are missing
  * @param receipts of running operations, as counted so far
- * @param leaderEligibility nodes of feature level 1 don't know it
- * @param behind the replicas that await a snapshot or are sick; from feature level 4 on
- * @param copies that run on all nodes; from feature level 5 on
+ * @param behind the replicas that await a snapshot or are sick
+ * @param copies that run on all nodes
  */
 public record ObservedCluster(
     List<BlockedOperation> waiting,
@@ -55,7 +54,7 @@ public record ObservedCluster(
    * @param lag entries that it lacks
    * @param adopting whether it still copies data: of another replica beside it, or by its first
    *     sweep
-   * @param bytes size of its engine; nodes of feature level 1 don't know it
+   * @param bytes size of its engine
    * @param written whether it knows of a write
    * @param unwritten whether it says that it knows of none; neither holds for a silent replica
    */

@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.control.ObservedCluster.ShardSummary;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaJson;
@@ -14,7 +13,6 @@ import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
-import dev.kvorum.kvnode.meta.balance.LeaderEligibility;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -117,8 +115,7 @@ final class OperationCoordinator {
     stallDetector
         .newlyStalled(balancerPlan.waiting(), now)
         .forEach(each -> LOG.log(System.Logger.Level.INFO, "waiting: " + describe(each)));
-    List<LeaderEligibility> eligibility =
-        state.level() >= FeatureLevel.LEADER_ZONES ? balancerPlan.leaderEligibility() : List.of();
+
     Map<Long, ShardSummary> shards = ObservedCluster.summaries(seen);
     nodeReporter.setClusterView(
         Optional.of(
@@ -127,8 +124,8 @@ final class OperationCoordinator {
                 seen.nodes(),
                 shards,
                 seen.receipts(),
-                eligibility,
-                map.allows(FeatureLevel.HEALTH) ? seen.behind(state) : List.of(),
+                balancerPlan.leaderEligibility(),
+                seen.behind(state),
                 copies(state, shards, now))));
     clusterPoller.setFastPolling(
         balancerPlan.next().isPresent() || !seen.transferring().isEmpty() || isUnderWay(state));
@@ -136,13 +133,10 @@ final class OperationCoordinator {
   }
 
   private List<CopyReport> copies(ClusterState state, Map<Long, ShardSummary> shards, long now) {
-    return map.allows(FeatureLevel.SNAPSHOT_STREAMS)
-        ? Stream.concat(
-                clusterPoller.reports().values().stream()
-                    .flatMap(report -> report.copies().stream()),
-                sweepMeter.report(state, shards, now).stream())
-            .toList()
-        : List.of();
+    return Stream.concat(
+            clusterPoller.reports().values().stream().flatMap(report -> report.copies().stream()),
+            sweepMeter.report(state, shards, now).stream())
+        .toList();
   }
 
   private static String describe(BlockedOperation each) {
@@ -156,8 +150,7 @@ final class OperationCoordinator {
 
   private ClusterObservation observe(ClusterState state, long now) {
     Map<Long, NodeReport> reports = clusterPoller.reports();
-    var observationBuilder =
-        new ObservationBuilder(reports, node -> now - clusterPoller.heardAtNanos(node, now));
+    var observationBuilder = new ObservationBuilder(reports);
     Map<Long, ShardSeen> shards = observationBuilder.shards(state);
     Map<Long, NodeSeen> nodes = observationBuilder.nodes(state, clusterPoller, now);
     Set<Long> warmingUp = new HashSet<>(recentStarts.recentlyStarted(state.nodes(), now));

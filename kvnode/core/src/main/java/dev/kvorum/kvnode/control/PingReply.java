@@ -10,33 +10,33 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The answer to a ping. Without health it is the node's pressure report. With it, from feature
- * level 4 on: u8 format 2, u32 length of that report, the report, and the health as JSON. If the
- * ping has asked for the date, u8 format 3 and the {@link DateReport} come before all that. From
- * level 7 on, u8 format 4 and the u64 running time come first.
+ * The answer to a ping. As bytes, little-endian, it has these layers from the outside in:
+ *
+ * <ol>
+ *   <li>u8 format 4, the u64 running time, and the u32 length of the rest. This layer is missing if
+ *       the running time is 0.
+ *   <li>u8 format 3, the {@link DateReport}, and the u32 length of the rest.
+ *   <li>u8 format 2, the u32 length of the pressure report, that report, and the health as JSON.
+ *       Without health, this layer is only the pressure report.
+ * </ol>
  *
  * @param runningSeconds the running time that the node shows to the one that asks, or 0
  */
 record PingReply(
-    byte[] pressure, Optional<NodeHealth> health, Optional<DateReport> date, long runningSeconds) {
+    byte[] pressure, Optional<NodeHealth> health, DateReport date, long runningSeconds) {
+
   private static final byte WITH_HEALTH = 2;
   private static final byte WITH_DATE = 3;
   private static final byte WITH_RUNNING_TIME = 4;
 
   byte[] encode() {
-    byte[] rest = encodeWithoutRunningTime();
+    byte[] dated = date.encode(new WireBuffer().u8(WITH_DATE)).bytes(encodeInnermost()).done();
     return runningSeconds == 0
-        ? rest
-        : new WireBuffer().u8(WITH_RUNNING_TIME).u64(runningSeconds).bytes(rest).done();
+        ? dated
+        : new WireBuffer().u8(WITH_RUNNING_TIME).u64(runningSeconds).bytes(dated).done();
   }
 
-  private byte[] encodeWithoutRunningTime() {
-    byte[] rest = encodeWithoutDate();
-    return date.map(report -> report.encode(new WireBuffer().u8(WITH_DATE)).bytes(rest).done())
-        .orElse(rest);
-  }
-
-  private byte[] encodeWithoutDate() {
+  private byte[] encodeInnermost() {
     return health
         .map(MetaJson::encode)
         .map(
@@ -61,15 +61,17 @@ record PingReply(
   }
 
   private static PingReply decode(byte[] bytes, long runningSeconds) {
-    if (bytes.length == 0 || bytes[0] != WITH_DATE) {
-      return decode(bytes, Optional.empty(), runningSeconds);
-    }
-    ByteBuffer in = WireBuffer.in(bytes).position(1);
-    DateReport date = DateReport.decode(in);
-    return decode(WireBuffer.bytes(in), Optional.of(date), runningSeconds);
+    return WireBuffer.read(
+        bytes,
+        "ping reply",
+        WITH_DATE,
+        in -> {
+          DateReport date = DateReport.decode(in);
+          return decode(WireBuffer.bytes(in), date, runningSeconds);
+        });
   }
 
-  private static PingReply decode(byte[] bytes, Optional<DateReport> date, long runningSeconds) {
+  private static PingReply decode(byte[] bytes, DateReport date, long runningSeconds) {
     if (bytes.length == 0 || bytes[0] != WITH_HEALTH) {
       return new PingReply(bytes, Optional.empty(), date, runningSeconds);
     }

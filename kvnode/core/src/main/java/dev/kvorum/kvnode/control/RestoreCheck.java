@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.control;
 
 import static dev.kvorum.kvnode.meta.RequestRefusal.refuseAsConflict;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceValidation;
@@ -91,7 +90,7 @@ public record RestoreCheck(ViewedReports reports, long nowMillis) {
   /** All reasons but the lack of room. */
   Optional<RequestRefusal> begin(ClusterState state, RestoreRequests.Plan plan) {
     return clockBehind(plan.backup().atMillis(), nowMillis)
-        .or(() -> impossibleVersion(plan.backup(), state))
+        .or(() -> impossibleVersion(plan.backup()))
         .or(() -> plan.conditions().flatMap(own -> own.refusalToBegin(state, plan.name())))
         .or(
             () ->
@@ -114,27 +113,14 @@ public record RestoreCheck(ViewedReports reports, long nowMillis) {
   }
 
   /** All later keyspaces begin above this version, and their backups must stay restorable. */
-  private Optional<RequestRefusal> impossibleVersion(
-      RestoreRequests.Source backup, ClusterState state) {
-    boolean survivesRollback =
-        state.level() >= FeatureLevel.DATED_VERSIONS
-            || backup.highestVersion() <= state.next().versionMaxForRollback(nowMillis);
-    if (survivesRollback && fits(backup, state.level())) {
-      return Optional.empty();
-    }
-    return refuseAsConflict(
-        "the backup's highest version, %d, is too high %s"
-            .formatted(
-                backup.highestVersion(),
-                fits(backup, FeatureLevel.DATED_VERSIONS)
-                    ? "for the cluster's feature level: finish the upgrade with 'kv upgrade finish'"
-                    : "for the current time"));
-  }
-
-  /** The first comparison rules out an overflow in the second. */
-  private boolean fits(RestoreRequests.Source backup, int level) {
-    long max = NextIds.restoredVersionMax(nowMillis, level);
-    return backup.highestVersion() <= max && backup.versionReachedBy(nowMillis) <= max;
+  private Optional<RequestRefusal> impossibleVersion(RestoreRequests.Source backup) {
+    long max = NextIds.restoredVersionMax(nowMillis);
+    // The first comparison rules out an overflow in the second.
+    return backup.highestVersion() <= max && backup.versionReachedBy(nowMillis) <= max
+        ? Optional.empty()
+        : refuseAsConflict(
+            "the backup's highest version, %d, is too high for the current time"
+                .formatted(backup.highestVersion()));
   }
 
   /** The reasons not to close the keyspace that has the name, beside those that meta checks. */

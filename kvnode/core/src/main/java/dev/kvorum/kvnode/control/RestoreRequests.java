@@ -1,10 +1,8 @@
 package dev.kvorum.kvnode.control;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
-import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.KeyspaceValidation;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.NextIds;
@@ -14,7 +12,6 @@ import dev.kvorum.kvnode.meta.RestoreConditions;
 import dev.kvorum.kvnode.meta.RestoreGuard;
 import dev.kvorum.kvnode.meta.RestoreGuardCommand;
 import dev.kvorum.kvnode.meta.RestoreRecordCommand;
-import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -22,9 +19,6 @@ import java.util.function.Predicate;
 
 /** The requests by which a backup becomes a keyspace, and by which a keyspace replaces another. */
 public final class RestoreRequests {
-
-  private static final AdminRequestOutcome NOT_ENABLED =
-      new AdminRequestOutcome.NotCommitted(new Outcome.FeatureNotEnabled());
 
   private final ClusterControl control;
 
@@ -68,9 +62,7 @@ public final class RestoreRequests {
 
   /** Says whether all of these restores could begin, one after the other. It changes nothing. */
   public AdminRequestOutcome check(List<Plan> plans) {
-    if (!isEnabled()) {
-      return NOT_ENABLED;
-    }
+
     plans.stream().findFirst().ifPresent(this::awaitRun);
     ClusterState state = control.state().orElseThrow();
     int nodes =
@@ -85,10 +77,7 @@ public final class RestoreRequests {
 
   /** Makes a keyspace that takes the rows of a backup. */
   public KeyspaceRequests.Made begin(Plan plan) {
-    boolean isNew = plan.conditions().isPresent() || plan.keyspace().mode() != KeyspaceMode.RAFT;
-    if (isNew && !isEnabled()) {
-      return new KeyspaceRequests.Made(NOT_ENABLED, -1);
-    }
+
     awaitRun(plan);
     RestoreCheck check = checkFor(0);
     return control
@@ -111,9 +100,7 @@ public final class RestoreRequests {
   }
 
   private AdminRequestOutcome record(RestoreRecordCommand command, Predicate<ClusterState> isDone) {
-    if (!isEnabled()) {
-      return NOT_ENABLED;
-    }
+
     // Only meta can refuse it: the map here may lack the start of the run.
     return control.submit(
         new ClusterControl.AdminRequest(
@@ -132,10 +119,6 @@ public final class RestoreRequests {
     plan.conditions().stream()
         .flatMap(conditions -> conditions.run().stream())
         .forEach(run -> control.awaitState(state -> state.restores().superseded(run).isEmpty()));
-  }
-
-  private boolean isEnabled() {
-    return control.state().filter(state -> state.level() >= FeatureLevel.FILLS).isPresent();
   }
 
   /**

@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.health.ClusterClock;
 import dev.kvorum.kvnode.health.HealthMonitor;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.peer.PeerNetwork;
@@ -75,9 +74,9 @@ public final class RoundTripProber {
       if (node == context.self() || !isDue(node, now)) {
         continue;
       }
-      if (knows(node, FeatureLevel.PINGS)) {
+      if (peers.level(node).isPresent()) {
         ping(node);
-      } else if (peers.level(node).isEmpty()) {
+      } else {
         pressure.silent(node);
       }
     }
@@ -94,17 +93,13 @@ public final class RoundTripProber {
         : age >= TIMEOUT_NANOS;
   }
 
-  private boolean knows(long node, int level) {
-    return peers.level(node).orElse(FeatureLevel.FIRST) >= level;
-  }
-
   private void ping(long node) {
     var hasEnded = new AtomicBoolean();
     long sentAt = context.clock().nanos();
     PendingRequest request =
         peers.request(
             node,
-            new ClusterRequest.Ping(knows(node, FeatureLevel.DATES)).encode(),
+            new ClusterRequest.Ping().encode(),
             response -> {
               if (response instanceof PeerResponse.Replied(byte[] answer)) {
                 roundTrips.record(node, context.clock().nanos() - sentAt);
@@ -112,7 +107,7 @@ public final class RoundTripProber {
                 peers.answered(node, reply.runningSeconds());
                 pressure.reported(node, reply.pressure());
                 health.answered(node, reply.health());
-                reply.date().ifPresent(date -> clock.heard(node, date, sentAt));
+                clock.heard(node, reply.date(), sentAt);
                 context.local().returningPeers().answered(node);
               }
               hasEnded.set(true);

@@ -1,15 +1,10 @@
 package dev.kvorum.kvnode.control;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.Operation.Merge;
-import dev.kvorum.kvnode.meta.OperationPhase;
 import dev.kvorum.kvnode.meta.ShardChange;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.ChildShard;
-import dev.kvorum.kvnode.shard.machine.CommandCodec;
-import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ShardCommand;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -31,26 +26,20 @@ final class ShardReconciler {
   /** A step that was proposed may be lost with its leader. */
   private static final long AGAIN_NANOS = Duration.ofMillis(200).toNanos();
 
-  private static final long LOG_TIME_NANOS = Duration.ofMillis(50).toNanos();
-
   private final ClusterMap map;
   private final LocalShards local;
   private final Map<Long, Proposed> proposed = new HashMap<>();
   private long version = -1;
   private List<ShardDescriptor> asked = List.of();
-  private List<Merge> undecided = List.of();
 
   /** The successors that get the keys of a survivor. */
   private List<Long> filled = List.of();
-
-  private long timeLoggedNanos;
 
   private record Proposed(long epoch, long atNanos) {}
 
   ShardReconciler(NodeContext nodeContext) {
     map = nodeContext.map();
     local = nodeContext.local();
-    timeLoggedNanos = nodeContext.clock().nanos();
   }
 
   /** On the replica thread, at every tick. */
@@ -61,12 +50,6 @@ final class ShardReconciler {
           .replicaOfShard(shard.id())
           .filter(RaftReplica::leads)
           .ifPresent(replica -> ask(replica, shard, now));
-    }
-    if (!undecided.isEmpty()
-        && !map.allows(FeatureLevel.LOGGED_DATES)
-        && now - timeLoggedNanos >= LOG_TIME_NANOS) {
-      timeLoggedNanos = now;
-      undecided.forEach(merge -> logTime(merge, now));
     }
   }
 
@@ -79,7 +62,6 @@ final class ShardReconciler {
               .filter(shard -> state.sourceOfSuccessor(shard).isPresent())
               .map(ShardDescriptor::id)
               .toList();
-      undecided = state.merges().filter(merge -> merge.phase() == OperationPhase.FREEZING).toList();
       proposed.keySet().removeIf(shard -> asked.stream().noneMatch(each -> each.id() == shard));
     }
   }
@@ -119,27 +101,6 @@ final class ShardReconciler {
   private boolean awaitsKeys(RaftReplica replica) {
     return filled.contains(replica.shard())
         && !replica.machine().keyValues().orElseThrow().fillPosition().isDone();
-  }
-
-  /**
-   * Below feature level 6, meta merges a donor with deadlines only when the receiver's log has the
-   * donor's time.
-   */
-  private void logTime(Merge merge, long now) {
-    Optional<RaftReplica> receiver =
-        local.replicaOfShard(merge.receiver()).filter(RaftReplica::leads);
-    Optional<KeyValueMachine> donor =
-        local
-            .replicaOfShard(merge.donor())
-            .flatMap(replica -> replica.machine().keyValues())
-            .filter(keys -> keys.removals().hasDeadlines());
-    if (receiver.isPresent() && donor.isPresent()) {
-      byte[] command = CommandCodec.catchUp(donor.get().stampMillis());
-      receiver
-          .get()
-          .offer(
-              new PendingWrite(command, PendingWrite.DiskSpace.FREED, now + AGAIN_NANOS, _ -> {}));
-    }
   }
 
   private static ShardCommand split(long epoch, ShardDescriptor child) {

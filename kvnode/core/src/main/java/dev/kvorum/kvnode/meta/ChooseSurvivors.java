@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.meta;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,11 +20,6 @@ public record ChooseSurvivors(long keyspace, List<Choice> choices)
 
   public ChooseSurvivors {
     choices = List.copyOf(choices);
-  }
-
-  @Override
-  public int featureLevel() {
-    return FeatureLevel.SURVIVORS;
   }
 
   @Override

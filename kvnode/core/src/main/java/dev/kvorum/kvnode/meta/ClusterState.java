@@ -6,7 +6,6 @@ import com.fasterxml.jackson.annotation.OptBoolean;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import dev.kvorum.kvnode.access.AccessState;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.FinishedOperation.End;
 import dev.kvorum.kvnode.meta.Operation.Merge;
 import dev.kvorum.kvnode.meta.Operation.Move;
@@ -32,8 +31,8 @@ import java.util.stream.Stream;
  * @param removedNodes ids that may never come back. A node that was given up with a lost shard
  *     stays in {@code nodes} until its other replicas are replaced
  * @param permits one at most
- * @param level the feature level that all nodes know, so that new formats may be used; states of
- *     0.1.0 have none
+ * @param level the feature level that all nodes know, so that new formats may be used. A stored
+ *     state without it has the first level
  * @param access the users
  * @param restores their records and conditions
  * @param leaderZones the zones that are preferred for leaders, sorted; empty if none is
@@ -305,7 +304,7 @@ public record ClusterState(
 
   /** Whether a damaged replica can be replaced on its node. A drain may have nowhere to move it. */
   public boolean allowsRepairOn(long node) {
-    return takesReplicas(node) || level() >= FeatureLevel.REPAIRS_DURING_DRAINS && !isDead(node);
+    return takesReplicas(node) || level() >= ReplayLevels.REPAIRS_DURING_DRAINS && !isDead(node);
   }
 
   /** Whether a move replaces a damaged replica of a leaderless shard, and its node allows that. */

@@ -1,16 +1,10 @@
 package dev.kvorum.kvnode.meta;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** Commands that ask for comparisons of replicas, and record how they end. */
 public sealed interface ComparisonCommand extends MetaCommand.StateChange {
-  @Override
-  default int featureLevel() {
-    return FeatureLevel.COMPARISONS;
-  }
-
   /**
    * Asks to compare all shards once more. It builds on nothing: a node with an old map would name a
    * round that is over, and a repeat only costs another comparison.

@@ -3,18 +3,12 @@ package dev.kvorum.kvnode.meta;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** Commands by which operators make, change and drop keyspaces; {@link KeyspaceStep}s follow. */
 public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
-  @Override
-  default int featureLevel() {
-    return FeatureLevel.KEYSPACES;
-  }
-
   /** The nodes on which the replicas of a new shard are. */
   record ShardNodes(
       @JsonSerialize(contentUsing = NodeIdJson.Writer.class)
@@ -71,13 +65,6 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
           atMillis,
           KeyspaceMode.RAFT,
           HistoryKeeps.KEYS);
-    }
-
-    @Override
-    public int featureLevel() {
-      return historyKeeps == HistoryKeeps.KEYS
-          ? FeatureLevel.KEYSPACES
-          : FeatureLevel.FULL_HISTORIES;
     }
 
     @Override
@@ -167,11 +154,6 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
   /** Changes what the history has. */
   record SetHistoryKeeps(long keyspace, HistoryKeeps keeps) implements KeyspaceCommand {
     @Override
-    public int featureLevel() {
-      return FeatureLevel.FULL_HISTORIES;
-    }
-
-    @Override
     public ClusterState applyUnversioned(ClusterState before) {
       return changeOpen(
           before,
@@ -197,11 +179,6 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
   /** Turns the log of writes on or off. */
   record SetLogWrites(long keyspace, boolean logWrites) implements KeyspaceCommand {
     @Override
-    public int featureLevel() {
-      return FeatureLevel.WRITE_LOGS;
-    }
-
-    @Override
     public ClusterState applyUnversioned(ClusterState before) {
       return changeOpen(before, keyspace, found -> found.loggingWrites(logWrites));
     }
@@ -209,11 +186,6 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
 
   /** Changes how many replicas each shard is to have; the balancer then adds or removes them. */
   record SetReplicationFactor(long keyspace, int replicas) implements KeyspaceCommand {
-
-    @Override
-    public int featureLevel() {
-      return FeatureLevel.REPLICATION_FACTOR;
-    }
 
     @Override
     public ClusterState applyUnversioned(ClusterState before) {

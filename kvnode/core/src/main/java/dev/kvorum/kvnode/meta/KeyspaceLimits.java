@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.meta;
 
 import static dev.kvorum.kvnode.meta.RequestRefusal.refuseAsConflict;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -11,9 +10,9 @@ import java.util.stream.Collectors;
  * Limits the keyspaces and shards of a cluster: all nodes have the whole map, which is one value.
  * Commands check this when they are applied, so it depends on nothing but the state.
  *
- * <p>From feature level 3 on, dropped keyspaces count only towards higher limits, and a keyspace
- * and the one that is to replace it count as one. From level 6 on, restores may exceed the higher
- * limits by all that a cluster can have in use.
+ * <p>Dropped keyspaces count only towards higher limits, and a keyspace and the one that is to
+ * replace it count as one. Restores may exceed the higher limits by all that a cluster can have in
+ * use.
  */
 final class KeyspaceLimits {
   static final int KEYSPACES_MAX = 64;
@@ -33,7 +32,7 @@ final class KeyspaceLimits {
 
   /** Checks the room for a keyspace that is restored, also if it is to replace another. */
   static Optional<RequestRefusal> restore(ClusterState state, String name, int shards) {
-    Limit limit = state.level() >= FeatureLevel.RESTORE_RESERVE ? WITH_RESTORES : usual(state);
+    Limit limit = state.level() >= ReplayLevels.RESTORE_RESERVE ? WITH_RESTORES : usual(state);
     return inUse(state, name, shards).or(() -> withDropped(state, 1, shards, limit));
   }
 
@@ -97,6 +96,6 @@ final class KeyspaceLimits {
   }
 
   private static boolean countsDroppedApart(ClusterState state) {
-    return state.level() >= FeatureLevel.BUDGETS;
+    return state.level() >= ReplayLevels.DROPPED_COUNT_APART;
   }
 }

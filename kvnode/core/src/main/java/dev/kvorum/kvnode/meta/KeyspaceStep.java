@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.meta;
 
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.FinishedOperation.End;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,11 +9,6 @@ import java.util.Optional;
 
 /** The steps by which the balancer carries out what {@link KeyspaceCommand}s have asked for. */
 public sealed interface KeyspaceStep extends MetaCommand.StateChange {
-  @Override
-  default int featureLevel() {
-    return FeatureLevel.KEYSPACES;
-  }
-
   /** Asks shards to take over their keyspace's settings, as far as they are free for a step. */
   record Configure(long keyspace, List<Long> shards) implements KeyspaceStep {
     public Configure {

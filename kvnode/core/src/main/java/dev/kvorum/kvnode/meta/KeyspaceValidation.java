@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.meta;
 
 import static dev.kvorum.kvnode.meta.RequestRefusal.refuseAsConflict;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.RequestRefusal.Kind;
 import java.util.Comparator;
 import java.util.Optional;
@@ -179,15 +178,14 @@ public final class KeyspaceValidation {
    */
   public static Optional<RequestRefusal> otherMode(
       ClusterState state, String name, KeyspaceMode mode) {
-    if (state.keyspace(name).filter(holder -> holder.mode() != mode).isPresent()) {
-      return refuseAsConflict(
-          "a keyspace is replaced only by one of the same mode: drop %s first".formatted(name));
-    }
-    return mode == KeyspaceMode.LEADERLESS && state.level() < FeatureLevel.FILLS
-        ? refuseAsConflict(
-            "a leaderless keyspace replaces another only after the upgrade to %s is finished: drop %s first"
-                .formatted(FeatureLevel.release(FeatureLevel.FILLS), name))
-        : Optional.empty();
+    return state
+        .keyspace(name)
+        .filter(holder -> holder.mode() != mode)
+        .flatMap(
+            _ ->
+                refuseAsConflict(
+                    "a keyspace is replaced only by one of the same mode: drop %s first"
+                        .formatted(name)));
   }
 
   private static Optional<RequestRefusal> awaited(String name) {
@@ -214,7 +212,7 @@ public final class KeyspaceValidation {
 
   private static boolean isStillClosing(ClusterState state, Keyspace keyspace) {
     return state.successor(keyspace.name()).isPresent()
-        || state.level() >= FeatureLevel.LOST_SHARDS
+        || state.level() >= ReplayLevels.UNDROPS_WHILE_CLOSING
             && keyspace.settings().closed()
             && keyspace.hasPlainName();
   }

@@ -2,25 +2,19 @@ package dev.kvorum.kvnode.meta;
 
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.FinishedOperation.End;
 import java.util.List;
 import java.util.Set;
 
 /** Commands by which a keyspace goes on after the loss of shards (safety rules D4 to D7). */
 public sealed interface LossCommand extends MetaCommand.StateChange {
-  @Override
-  default int featureLevel() {
-    return FeatureLevel.LOST_SHARDS;
-  }
-
   record ShardEpoch(long shard, long epoch) {}
 
   /**
    * Takes all replicas from some shards, and keeps the dead nodes that had some from coming back.
-   * It changes nothing if a node has come back, or a shard has had a step. From feature level 6 on,
-   * the other nodes keep their replicas as {@link Survivor}s. A shard that is fenced again loses
-   * its source, and the successor that was being filled.
+   * It changes nothing if a node has come back, or a shard has had a step. The other nodes keep
+   * their replicas as {@link Survivor}s. A shard that is fenced again loses its source, and the
+   * successor that was being filled.
    */
   record Fence(
       long keyspace,
@@ -82,7 +76,7 @@ public sealed interface LossCommand extends MetaCommand.StateChange {
 
     private List<Survivor> survivors(ClusterState before) {
       Keyspace found = before.keyspace(keyspace).orElseThrow();
-      return before.level() < FeatureLevel.SURVIVORS || found.isLeaderless()
+      return before.level() < ReplayLevels.SURVIVORS || found.isLeaderless()
           ? List.of()
           : Survivor.leftBy(before, found, shards.stream().map(ShardEpoch::shard).toList(), nodes);
     }
@@ -134,11 +128,6 @@ public sealed interface LossCommand extends MetaCommand.StateChange {
     public Replace {
       shards = List.copyOf(shards);
       sources = List.copyOf(sources);
-    }
-
-    @Override
-    public int featureLevel() {
-      return sources.isEmpty() ? FeatureLevel.LOST_SHARDS : FeatureLevel.SURVIVORS;
     }
 
     /**

@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.meta;
 
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.Operation.Move;
 import java.util.Optional;
 
@@ -83,17 +82,9 @@ public sealed interface MemberCommand extends MetaCommand.StateChange {
     }
   }
 
-  /**
-   * Begins to rebuild a replica on its node, from the shard's leader: in place from feature level 4
-   * on, and before by a new replica.
-   */
+  /** Begins to rebuild a replica in place, from the shard's leader. */
   record BeginReplace(long shard, long epoch, long replica, String because, long atMillis)
       implements MemberCommand {
-    @Override
-    public int featureLevel() {
-      return FeatureLevel.COMPARISONS;
-    }
-
     @Override
     public Optional<ClusterState> step(ClusterState before, ShardDescriptor found) {
       return found
@@ -104,7 +95,7 @@ public sealed interface MemberCommand extends MetaCommand.StateChange {
     }
 
     private Move move(ClusterState before, Placement old) {
-      boolean inPlace = before.level() >= FeatureLevel.REPAIRS;
+      boolean inPlace = before.level() >= ReplayLevels.REPLACEMENTS_IN_PLACE;
       OperationPhase phase = inPlace ? OperationPhase.COPYING : OperationPhase.PLANNED;
       return new Move(
           before.next().operation(),
@@ -120,11 +111,6 @@ public sealed interface MemberCommand extends MetaCommand.StateChange {
   /** Begins to replace a damaged replica of a leaderless shard by a new one on its node. */
   record BeginRepair(long shard, long epoch, long replica, String because, long atMillis)
       implements MemberCommand {
-    @Override
-    public int featureLevel() {
-      return FeatureLevel.REPAIRS;
-    }
-
     @Override
     public Optional<ClusterState> step(ClusterState before, ShardDescriptor found) {
       var course =
@@ -224,11 +210,6 @@ public sealed interface MemberCommand extends MetaCommand.StateChange {
    */
   record Release(long shard, long epoch, long replica, long atMillis) implements MemberCommand {
     @Override
-    public int featureLevel() {
-      return FeatureLevel.LEADERLESS;
-    }
-
-    @Override
     public Optional<ClusterState> step(ClusterState before, ShardDescriptor found) {
       return found
           .place(replica)
@@ -244,11 +225,6 @@ public sealed interface MemberCommand extends MetaCommand.StateChange {
    */
   record SettleDeletions(long shard, long epoch, DeletionBounds deletions, long atMillis)
       implements MemberCommand {
-    @Override
-    public int featureLevel() {
-      return FeatureLevel.LEADERLESS;
-    }
-
     @Override
     public Optional<ClusterState> step(ClusterState before, ShardDescriptor found) {
       boolean isPossible =

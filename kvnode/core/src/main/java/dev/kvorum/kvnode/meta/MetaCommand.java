@@ -96,9 +96,12 @@ public sealed interface MetaCommand {
    */
   Optional<ClusterState> applyTo(Optional<ClusterState> before);
 
-  /** The feature level from which on all nodes know it. */
+  /**
+   * The lowest feature level at which it may be proposed. The few commands that a cluster needs to
+   * reach the floor have {@link FeatureLevel#FIRST}.
+   */
   default int featureLevel() {
-    return FeatureLevel.FIRST;
+    return FeatureLevel.OLDEST;
   }
 
   /**
@@ -106,6 +109,12 @@ public sealed interface MetaCommand {
    * later.
    */
   record Form(ClusterState first) implements MetaCommand {
+
+    @Override
+    public int featureLevel() {
+      return FeatureLevel.FIRST;
+    }
+
     @Override
     public Optional<ClusterState> applyTo(Optional<ClusterState> before) {
       return before.isPresent() ? before : Optional.of(first);

@@ -70,7 +70,7 @@ public final class MetaJson {
       List<StoredToken> tokens,
       @OmittedIfDefault RateLimits limits) {}
 
-  /** Leaves the first feature level out of the text, as nodes of 0.1.0 don't know the member. */
+  /** Leaves the first feature level out of the text, as stored states of that level lack it. */
   static final class IsFirstLevel {
     @Override
     public boolean equals(@Nullable Object level) {

@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.meta;
 
 import dev.kvorum.kvnode.leaderless.Version;
-import dev.kvorum.kvnode.log.FeatureLevel;
 
 /**
  * The next ids to give out; none is given out twice (safety rule 2).
@@ -9,7 +8,7 @@ import dev.kvorum.kvnode.log.FeatureLevel;
  * @param keyspaces that were made since the cluster was formed: the id of the newest one
  * @param version above which the writes of the keyspace that was opened last begin
  * @param nodeNumbers that were given to nodes, for versions in leaderless keyspaces
- * @param openedAtMillis the date of the last opening; 0 if there was none at level 6
+ * @param openedAtMillis the date of the last opening; 0 if it is unknown
  */
 public record NextIds(
     long replica,
@@ -21,7 +20,7 @@ public record NextIds(
     @OmittedIfDefault long openedAtMillis) {
   private static final int VERSION_BITS_PER_SECOND = 20;
 
-  /** The step below level 6, and the reserve for shards that are lost. */
+  /** The reserve for shards that are lost, and the fixed step in the replay of an old log. */
   private static final long LARGE_STEP = 1L << 32;
 
   /** The dates of two commands may be out of order by so much, as they come from any node. */
@@ -29,9 +28,6 @@ public record NextIds(
 
   /** A shard needs more than a year for these at 100,000 writes a second. */
   private static final long VERSIONS_OF_UNKNOWN_TIME = 1L << 42;
-
-  /** Releases before 0.6.0 restore no version that is further ahead of the date: 34 years. */
-  private static final long RELEASED_AHEAD_MAX = 1L << 50;
 
   NextIds(long replica, long shard, long operation) {
     this(replica, shard, operation, 0, 0, 0, 0);
@@ -65,30 +61,18 @@ public record NextIds(
   /** The next keyspace is opened above a version that another cluster may have given out. */
   NextIds above(long restored, long atMillis, int level) {
     // The time since the last opening is added to this cluster's counter, not to the backup's.
-    NextIds now = level < FeatureLevel.DATED_VERSIONS ? this : openingAt(atMillis, level);
+    NextIds now = level < ReplayLevels.DATED_VERSIONS ? this : openingAt(atMillis, level);
     return now.withVersion(Math.max(now.version, restored), now.openedAtMillis);
   }
 
   /**
-   * The highest version that a restore accepts, so that a wrong number can't use up the range. A
-   * cluster below level 6 would need 180 years to reach 2^58, even if it opened a thousand
-   * keyspaces a day. The limit also rises with the date, much faster than any counter, so a cluster
-   * that has accepted a version can restore its own later backups.
+   * The highest version that a restore accepts, so that a wrong number can't use up the range. Old
+   * backups stay below 2^58: with the fixed step, a thousand openings a day would need 180 years to
+   * reach it. The limit also rises with the date, much faster than any counter, so a cluster that
+   * has accepted a version can restore its own later backups.
    */
-  public static long restoredVersionMax(long atMillis, int level) {
-    return level < FeatureLevel.DATED_VERSIONS
-        ? RestoreCommand.VERSION_MAX
-        : (1L << 58) + (Math.clamp(atMillis, 0, 1L << 43) << 19);
-  }
-
-  /**
-   * The highest version that a restore accepts while the cluster can still be rolled back. A higher
-   * one would make the earlier release refuse all later backups. The cluster's own versions are
-   * accepted, because they make nothing worse.
-   */
-  public long versionMaxForRollback(long atMillis) {
-    return Math.max(
-        versionByClock(atMillis) + RELEASED_AHEAD_MAX, version + VERSIONS_OF_UNKNOWN_TIME);
+  public static long restoredVersionMax(long atMillis) {
+    return (1L << 58) + (Math.clamp(atMillis, 0, 1L << 43) << 19);
   }
 
   /** More versions than a shard uses in this time. The date's versions rise twice as fast. */
@@ -113,7 +97,7 @@ public record NextIds(
    */
   NextIds openingAt(long atMillis, int level) {
     long byClock = versionByClock(atMillis);
-    if (level < FeatureLevel.DATED_VERSIONS) {
+    if (level < ReplayLevels.DATED_VERSIONS) {
       return withVersion(Math.max(byClock, version + LARGE_STEP), 0);
     }
     long passedMillis = atMillis - openedAtMillis;
@@ -126,7 +110,7 @@ public record NextIds(
 
   /** After a loss of nodes the date is least certain, so the versions get a reserve (rule D5). */
   NextIds afterLossAt(long atMillis, int level) {
-    long reserve = level < FeatureLevel.DATED_VERSIONS ? 0 : LARGE_STEP;
+    long reserve = level < ReplayLevels.DATED_VERSIONS ? 0 : LARGE_STEP;
     return withVersion(version + reserve, openedAtMillis).openingAt(atMillis, level);
   }
 

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.meta;
 
 /**
- * The disk and the heap of a node, as it reports them from feature level 3 on.
+ * The disk and the heap of a node, as it reports them.
  *
  * @param diskBytes size of its volume
  * @param freeBytes of its volume
@@ -18,7 +18,7 @@ public record NodeCapacity(
     long memoryBytes,
     int replicasMax) {
 
-  /** Of a node that doesn't report it: nothing is refused for that node. */
+  /** Of a node without a report: nothing is refused for that node. */
   public static final NodeCapacity UNKNOWN = ofReplicas(Integer.MAX_VALUE);
 
   /** Of a node that has no other limit. */

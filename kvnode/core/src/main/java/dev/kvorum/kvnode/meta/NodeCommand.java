@@ -29,6 +29,11 @@ public sealed interface NodeCommand extends MetaCommand.StateChange {
       String zone)
       implements NodeCommand {
     @Override
+    public int featureLevel() {
+      return FeatureLevel.FIRST;
+    }
+
+    @Override
     public ClusterState applyUnversioned(ClusterState before) {
       return changed(
           before, known -> known.boot() < boot ? known.booted(boot, address, zone) : known);
@@ -89,11 +94,6 @@ public sealed interface NodeCommand extends MetaCommand.StateChange {
           long node,
       String name)
       implements NodeCommand {
-    @Override
-    public int featureLevel() {
-      return FeatureLevel.NODE_NAMES;
-    }
-
     @Override
     public ClusterState applyUnversioned(ClusterState before) {
       return changed(before, known -> known.named(name));
@@ -177,11 +177,6 @@ public sealed interface NodeCommand extends MetaCommand.StateChange {
       long boot)
       implements NodeCommand {
     @Override
-    public int featureLevel() {
-      return FeatureLevel.REPAIRS;
-    }
-
-    @Override
     public ClusterState applyUnversioned(ClusterState before) {
       return isAnotherUnderWay(before)
           ? before
@@ -218,11 +213,6 @@ public sealed interface NodeCommand extends MetaCommand.StateChange {
           @JsonDeserialize(using = NodeIdJson.Reader.class)
           long node)
       implements NodeCommand {
-    @Override
-    public int featureLevel() {
-      return FeatureLevel.LEADERLESS;
-    }
-
     @Override
     public ClusterState applyUnversioned(ClusterState before) {
       if (before.node(node).filter(known -> known.state().isDead()).isEmpty()) {

@@ -29,7 +29,7 @@ public record NodeHealth(
     List<Long> rebuilt,
     @OmittedIfDefault List<Long> forked) {
 
-  /** Also of a node that doesn't tell. */
+  /** Also of a node whose health is unknown. */
   public static final NodeHealth SOUND =
       new NodeHealth(0, Disk.OK, 0, 0, List.of(), List.of(), List.of(), "", List.of(), List.of());
 

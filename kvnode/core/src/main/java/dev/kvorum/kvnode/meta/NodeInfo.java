@@ -14,7 +14,7 @@ import com.fasterxml.jackson.databind.annotation.JsonSerialize;
  *     was one
  * @param givenUp whether the cluster has agreed, during this boot, that the node gives up its
  *     identity and joins as a new one
- * @param name its setting of that name; empty until it has told it, from feature level 4 on
+ * @param name its setting of that name; empty until it has told it
  */
 public record NodeInfo(
     @JsonSerialize(using = NodeIdJson.Writer.class)

@@ -8,8 +8,8 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 
 /**
- * A member that {@link MetaJson} leaves out while it has the default of its type: nodes of an older
- * version don't know it.
+ * A member that {@link MetaJson} leaves out while it has the default of its type. A text that lacks
+ * it, such as stored data from before the member was added, gets that default.
  */
 @JacksonAnnotationsInside
 @JacksonInject(useInput = OptBoolean.TRUE)

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.meta;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.FinishedOperation.End;
 import dev.kvorum.kvnode.meta.Operation.Move;
 import dev.kvorum.kvnode.meta.Operation.Reshard;
@@ -85,11 +84,6 @@ public sealed interface OperationCommand extends MetaCommand.StateChange {
   /** Ends a replacement in place: the replica has new state, and is no suspect any more. */
   record Rebuilt(long operation, OperationImpact receipt, long atMillis)
       implements OperationCommand {
-    @Override
-    public int featureLevel() {
-      return FeatureLevel.REPAIRS;
-    }
-
     @Override
     public ClusterState applyUnversioned(ClusterState before) {
       return before

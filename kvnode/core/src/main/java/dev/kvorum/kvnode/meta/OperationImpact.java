@@ -10,7 +10,7 @@ package dev.kvorum.kvnode.meta;
  * @param failed of these, as no replica could serve them in time, or their answer was lost
  * @param longestPauseMillis the longest time that a request looked for a replica to serve it
  * @param bytesMoved in snapshots between nodes, and on a node from one replica to another; only of
- *     its own shards, from feature level 5 on
+ *     its own shards
  */
 public record OperationImpact(
     long sinceMillis, long requests, long failed, long longestPauseMillis, long bytesMoved) {

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.meta;
 
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import java.util.List;
 
 /**
@@ -20,6 +21,11 @@ public record RaiseLevel(
 
   public RaiseLevel {
     preparedNodes = List.copyOf(preparedNodes);
+  }
+
+  @Override
+  public int featureLevel() {
+    return FeatureLevel.FIRST;
   }
 
   @Override

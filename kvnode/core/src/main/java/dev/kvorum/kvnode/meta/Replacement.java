@@ -1,13 +1,13 @@
 package dev.kvorum.kvnode.meta;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Says when a replica may be rebuilt on its node. Below feature level 4 the shard has a voter less
- * meanwhile, which is the exception to safety rule 15.
+ * Says when a replica may be rebuilt on its node. A stored replacement that began below {@link
+ * ReplayLevels#REPLACEMENTS_IN_PLACE} leaves the shard with a voter less until it ends. That is the
+ * exception to safety rule 15.
  */
 public final class Replacement {
   private Replacement() {}
@@ -30,7 +30,7 @@ public final class Replacement {
     }
     Predicate<Long> isAlive = other -> !state.node(other).orElseThrow().state().isDead();
     boolean keepsVote =
-        state.level() >= FeatureLevel.REPAIRS
+        state.level() >= ReplayLevels.REPLACEMENTS_IN_PLACE
             && state.moveOf(shard.id()).filter(move -> !move.inPlace()).isEmpty();
     if (keepsVote ? rest.stream().noneMatch(isAlive) : !hasMajority(rest, isAlive)) {
       return Optional.of(

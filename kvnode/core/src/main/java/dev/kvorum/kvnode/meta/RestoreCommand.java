@@ -1,17 +1,10 @@
 package dev.kvorum.kvnode.meta;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
-
 /** Commands by which a backup becomes a keyspace, and by which a keyspace replaces another. */
 public sealed interface RestoreCommand extends MetaCommand.StateChange {
 
-  /** The highest version that a backup may have below feature level 6. */
+  /** The highest version of a backup in a replay below {@link ReplayLevels#DATED_VERSIONS}. */
   long VERSION_MAX = 1L << 53;
-
-  @Override
-  default int featureLevel() {
-    return FeatureLevel.RESTORES;
-  }
 
   /**
    * Makes a keyspace whose shards take the rows of a backup, and serve no client. A restore never
@@ -24,16 +17,13 @@ public sealed interface RestoreCommand extends MetaCommand.StateChange {
       implements RestoreCommand {
 
     @Override
-    public int featureLevel() {
-      return Math.max(
-          keyspace.featureLevel(),
-          keyspace.mode() == KeyspaceMode.RAFT ? FeatureLevel.RESTORES : FeatureLevel.FILLS);
-    }
-
-    @Override
     public ClusterState applyUnversioned(ClusterState before) {
+      long versionMax =
+          before.level() < ReplayLevels.DATED_VERSIONS
+              ? VERSION_MAX
+              : NextIds.restoredVersionMax(keyspace.atMillis());
       boolean isPossible =
-          highestVersion <= NextIds.restoredVersionMax(keyspace.atMillis(), before.level())
+          highestVersion <= versionMax
               && keyspace.fitsInto(before)
               && (replaces
                   ? before.keyspaceMadeAt(keyspace.name(), keyspace.atMillis()).isEmpty()
@@ -89,6 +79,9 @@ public sealed interface RestoreCommand extends MetaCommand.StateChange {
         return before;
       }
       Keyspace successor = before.keyspace(keyspace).orElseThrow();
+      if (successor.isLeaderless() && before.level() < ReplayLevels.LEADERLESS_SWAPS) {
+        return before;
+      }
       ClusterState after =
           before
               .with(successor.awaitingName(true))

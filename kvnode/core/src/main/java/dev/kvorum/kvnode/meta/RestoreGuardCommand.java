@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.meta;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import java.util.Optional;
 
 /**
@@ -9,22 +8,12 @@ import java.util.Optional;
  */
 public sealed interface RestoreGuardCommand extends MetaCommand.StateChange {
 
-  @Override
-  default int featureLevel() {
-    return FeatureLevel.FILLS;
-  }
-
   /**
    * As {@link RestoreCommand.Begin}. The keyspace has its name at once if that is free, so that no
    * client writes to it first.
    */
   record Begin(KeyspaceCommand.Create keyspace, long highestVersion, RestoreConditions conditions)
       implements RestoreGuardCommand {
-
-    @Override
-    public int featureLevel() {
-      return Math.max(FeatureLevel.FILLS, keyspace.featureLevel());
-    }
 
     @Override
     public ClusterState applyUnversioned(ClusterState before) {

@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.meta;
 
 import static dev.kvorum.kvnode.meta.RequestRefusal.refuseAsConflict;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +17,6 @@ public sealed interface RestoreRecordCommand extends MetaCommand.StateChange {
   /** Why it changes nothing in a state, if so. */
   default Optional<RequestRefusal> refusal(ClusterState state) {
     return state.restores().superseded(run());
-  }
-
-  @Override
-  default int featureLevel() {
-    return FeatureLevel.FILLS;
   }
 
   /**

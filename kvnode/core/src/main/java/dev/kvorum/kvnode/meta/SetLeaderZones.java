@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.meta;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -33,11 +32,6 @@ public record SetLeaderZones(List<String> zones) implements MetaCommand.StateCha
                 new RequestRefusal(
                     RequestRefusal.Kind.CONFLICT,
                     "no node is in zone '%s': %s".formatted(zone, hint)));
-  }
-
-  @Override
-  public int featureLevel() {
-    return FeatureLevel.LEADER_ZONES;
   }
 
   @Override

@@ -8,7 +8,6 @@ import dev.kvorum.kvnode.access.Grant;
 import dev.kvorum.kvnode.access.RateLimits;
 import dev.kvorum.kvnode.access.StoredToken;
 import dev.kvorum.kvnode.access.User;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,11 +28,6 @@ public sealed interface UserCommand extends MetaCommand.StateChange {
 
   /** Whether the change has happened between two states. */
   boolean hasEffect(AccessState before, AccessState now);
-
-  @Override
-  default int featureLevel() {
-    return FeatureLevel.USERS;
-  }
 
   @Override
   default ClusterState applyUnversioned(ClusterState before) {
@@ -75,11 +69,6 @@ public sealed interface UserCommand extends MetaCommand.StateChange {
   }
 
   record SetLimits(long revision, String name, RateLimits limits) implements UserCommand {
-    @Override
-    public int featureLevel() {
-      return FeatureLevel.RATE_LIMITS;
-    }
-
     @Override
     public Optional<RequestRefusal> refusal(AccessState access) {
       return access.user(name).isPresent()

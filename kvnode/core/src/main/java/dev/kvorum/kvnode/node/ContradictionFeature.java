@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.identity.DiskMembership;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.replica.Contradictions;
 import java.io.IOException;
@@ -57,11 +56,9 @@ final class ContradictionFeature implements NodeFeature {
     }
   }
 
-  /** The shards for this node's health, which earlier versions must still be able to read. */
+  /** The shards for this node's health. */
   List<Long> reportedForks() {
-    return node.map().allows(FeatureLevel.FORKED_SHARDS)
-        ? List.copyOf(contradictions.forks().keySet())
-        : List.of();
+    return List.copyOf(contradictions.forks().keySet());
   }
 
   private void withdraw(String because) {

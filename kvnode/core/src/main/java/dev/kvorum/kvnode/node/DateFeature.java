@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.node;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.shard.machine.AgreedDate;
 import dev.kvorum.kvnode.shard.machine.DateJumps;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -8,8 +7,8 @@ import java.util.Optional;
 
 /**
  * Gives the leaders on this node a turn when they may have to log the date: when a date is agreed,
- * when it has jumped, and when the feature level allows it. A quiet shard may otherwise have no
- * turn for many seconds. It also drives the check of the date after a start.
+ * and when it has jumped. A quiet shard may otherwise have no turn for many seconds. It also drives
+ * the check of the date after a start.
  */
 final class DateFeature implements NodeFeature {
 
@@ -26,10 +25,7 @@ final class DateFeature implements NodeFeature {
   public void tick(long now) {
     Optional<DateJumps> before = known;
     node.dateCheck().tick(now);
-    known =
-        node.map().allows(FeatureLevel.LOGGED_DATES)
-            ? node.clock().agreedDate().map(AgreedDate::jumps)
-            : Optional.empty();
+    known = node.clock().agreedDate().map(AgreedDate::jumps);
     if (known.isPresent() && !known.equals(before)) {
       node.local().replicas().stream()
           .filter(RaftReplica::leads)

@@ -124,7 +124,6 @@ public final class NodeComponents {
             node.local(),
             hosting::dependentReplicas,
             () -> draining,
-            () -> node.map().allows(FeatureLevel.TTL),
             versions::millis,
             node.meter());
     var leaderless = new LeaderlessFeature(node, versions);

@@ -7,7 +7,6 @@ import dev.kvorum.kvnode.control.NodeReport.Traffic;
 import dev.kvorum.kvnode.control.NodeReporter;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.NodeCapacity;
 import dev.kvorum.kvnode.meta.ReplicaLimit;
@@ -91,31 +90,19 @@ final class NodeMeter implements NodeReporter.Meter {
 
   @Override
   public List<CopyReport> copies() {
-    return map.allows(FeatureLevel.SNAPSHOT_STREAMS)
-        ? copyMeter.report(copies.map(NodeCopies::all).orElse(List.of()), clock.nanos())
-        : List.of();
+    return copyMeter.report(copies.map(NodeCopies::all).orElse(List.of()), clock.nanos());
   }
 
   @Override
   public List<ShardBytes> moved() {
-    Map<Long, Long> byShard = movedBytes.byShard(shard -> map.shard(shard).isPresent());
-    return map.allows(FeatureLevel.SNAPSHOT_STREAMS)
-        ? byShard.entrySet().stream()
-            .map(each -> new ShardBytes(each.getKey(), each.getValue()))
-            .toList()
-        : List.of();
-  }
-
-  @Override
-  public boolean reportsWrites() {
-    return map.allows(FeatureLevel.FILLS);
+    return movedBytes.byShard(shard -> map.shard(shard).isPresent()).entrySet().stream()
+        .map(each -> new ShardBytes(each.getKey(), each.getValue()))
+        .toList();
   }
 
   @Override
   public NodeCapacity capacity() {
-    if (!map.allows(FeatureLevel.BUDGETS)) {
-      return NodeCapacity.UNKNOWN;
-    }
+
     return new NodeCapacity(
         log.space().sizeBytes(),
         log.space().usableBytes(),

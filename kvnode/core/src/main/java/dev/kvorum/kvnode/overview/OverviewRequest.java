@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Asks a node for its status, and for the samples and events that the sender lacks. Only for nodes
- * that know feature level 3. As bytes, little-endian: u8 kind, then the fields.
+ * Asks a node for its status, and for the samples and events that the sender lacks. As bytes,
+ * little-endian: u8 kind, then the fields.
  *
  * @param start of the node that the numbers belong to; any other start sends all that it has
  * @param sample the number of the last one that the sender has, as is {@code event}
@@ -18,7 +18,7 @@ public record OverviewRequest(long start, long sample, long event) {
   /** Asks only for the name of the node's phase, which costs it little. */
   public static final OverviewRequest PHASE = new OverviewRequest(-1, 0, 0);
 
-  /** Asks only who has used the node in the last minute. For nodes that know feature level 5. */
+  /** Asks only who has used the node in the last minute. */
   public static final OverviewRequest USAGE = new OverviewRequest(-2, 0, 0);
 
   private static final int BYTES = 1 + 3 * Long.BYTES;

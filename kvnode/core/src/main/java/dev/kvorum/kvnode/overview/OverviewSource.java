@@ -34,8 +34,8 @@ public interface OverviewSource {
   void answerWith(Function<OverviewRequest, byte[]> replies);
 
   /**
-   * Asks a node that knows feature level 3. The result is empty if no reply has come by the
-   * deadline. It completes on a thread that must not block.
+   * Asks another node. The result is empty if no reply has come by the deadline. It completes on a
+   * thread that must not block.
    */
   CompletableFuture<Optional<byte[]>> ask(long node, OverviewRequest request, long deadlineNanos);
 }

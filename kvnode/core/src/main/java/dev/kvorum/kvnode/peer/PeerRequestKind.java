@@ -1,49 +1,48 @@
 package dev.kvorum.kvnode.peer;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The kinds of requests between nodes, by the first byte of a request. */
 public enum PeerRequestKind {
   /** Work for a client. The second byte says which. */
-  FORWARDED(0x01, FeatureLevel.FIRST, Handler.FORWARDS),
-  NODE_REPORT(0x81, FeatureLevel.FIRST, Handler.CLUSTER),
-  TRANSFER_LEADERSHIP(0x82, FeatureLevel.FIRST, Handler.CLUSTER),
-  CLUSTER_MAP(0x83, FeatureLevel.FIRST, Handler.CLUSTER),
-  JOIN(0x84, FeatureLevel.FIRST, Handler.CLUSTER),
-  FORWARDED_JOIN(0x85, FeatureLevel.FIRST, Handler.CLUSTER),
-  PREPARE_LEVEL(0x86, FeatureLevel.LEVEL_REQUESTS, Handler.CLUSTER),
-  BOOTSTRAP_STATUS(0x8D, FeatureLevel.LEVEL_REQUESTS, Handler.CLUSTER),
-  CLUSTER_VIEW(0x90, FeatureLevel.FIRST, Handler.CLUSTER),
-  PING(0x92, FeatureLevel.PINGS, Handler.CLUSTER),
-  CUT_HOLD(0x87, FeatureLevel.CUTS, Handler.CUTS),
-  CUT_CONFIRM(0x88, FeatureLevel.CUTS, Handler.CUTS),
-  CUT_PAGE(0x89, FeatureLevel.CUTS, Handler.CUTS),
-  CUT_LEADER(0x8E, FeatureLevel.CUTS, Handler.CUTS),
-  CUT_RENEW(0x8F, FeatureLevel.CUTS, Handler.CUTS),
-  CUT_RELEASE(0x91, FeatureLevel.CUTS, Handler.CUTS),
-  CUT_DECISIONS(0x93, FeatureLevel.CROSS_SHARD_TRANSACTIONS, Handler.CUTS),
-  CUT_COMMITS(0x94, FeatureLevel.CROSS_SHARD_TRANSACTIONS, Handler.CUTS),
-  SNAPSHOT_LEADER(0x95, FeatureLevel.CROSS_SHARD_TRANSACTIONS, Handler.CUTS),
-  SNAPSHOT_HOLD(0x96, FeatureLevel.CROSS_SHARD_TRANSACTIONS, Handler.CUTS),
-  SNAPSHOT_SCAN(0x97, FeatureLevel.CROSS_SHARD_TRANSACTIONS, Handler.CUTS),
-  INCREMENT_HOLD(0x98, FeatureLevel.FULL_HISTORIES, Handler.CUTS),
-  INCREMENT_PAGE(0x99, FeatureLevel.FULL_HISTORIES, Handler.CUTS),
-  UNDECIDED_LOCKS(0x9A, FeatureLevel.LOST_SHARDS, Handler.CUTS),
-  RECOVERY(0x9B, FeatureLevel.SURVIVORS, Handler.CUTS),
+  FORWARDED(0x01, Handler.FORWARDS),
+  NODE_REPORT(0x81, Handler.CLUSTER),
+  TRANSFER_LEADERSHIP(0x82, Handler.CLUSTER),
+  CLUSTER_MAP(0x83, Handler.CLUSTER),
+  JOIN(0x84, Handler.CLUSTER),
+  FORWARDED_JOIN(0x85, Handler.CLUSTER),
+  PREPARE_LEVEL(0x86, Handler.CLUSTER),
+  BOOTSTRAP_STATUS(0x8D, Handler.CLUSTER),
+  CLUSTER_VIEW(0x90, Handler.CLUSTER),
+  PING(0x92, Handler.CLUSTER),
+  CUT_HOLD(0x87, Handler.CUTS),
+  CUT_CONFIRM(0x88, Handler.CUTS),
+  CUT_PAGE(0x89, Handler.CUTS),
+  CUT_LEADER(0x8E, Handler.CUTS),
+  CUT_RENEW(0x8F, Handler.CUTS),
+  CUT_RELEASE(0x91, Handler.CUTS),
+  CUT_DECISIONS(0x93, Handler.CUTS),
+  CUT_COMMITS(0x94, Handler.CUTS),
+  SNAPSHOT_LEADER(0x95, Handler.CUTS),
+  SNAPSHOT_HOLD(0x96, Handler.CUTS),
+  SNAPSHOT_SCAN(0x97, Handler.CUTS),
+  INCREMENT_HOLD(0x98, Handler.CUTS),
+  INCREMENT_PAGE(0x99, Handler.CUTS),
+  UNDECIDED_LOCKS(0x9A, Handler.CUTS),
+  RECOVERY(0x9B, Handler.CUTS),
 
-  OVERVIEW(0x8A, FeatureLevel.OVERVIEW, Handler.OVERVIEW),
-  COMPARISON_PROPOSE(0x8B, FeatureLevel.COMPARISONS, Handler.COMPARISONS),
-  COMPARISON_PAGE(0x8C, FeatureLevel.COMPARISONS, Handler.COMPARISONS),
-  GET_VERSION(0xA0, FeatureLevel.LEADERLESS, Handler.LEADERLESS),
-  GET_VALUE(0xA1, FeatureLevel.LEADERLESS, Handler.LEADERLESS),
-  STORE(0xA2, FeatureLevel.LEADERLESS, Handler.LEADERLESS),
-  COMPARE(0xA3, FeatureLevel.LEADERLESS, Handler.LEADERLESS),
-  SWEEP(0xA4, FeatureLevel.LEADERLESS, Handler.LEADERLESS),
-  READ_JOURNAL(0xA5, FeatureLevel.JOURNALS, Handler.LEADERLESS),
-  GET_VALUES(0xA6, FeatureLevel.JOURNALS, Handler.LEADERLESS),
-  GET_VERSIONS(0xA7, FeatureLevel.LEADERLESS_GROUPS, Handler.LEADERLESS);
+  OVERVIEW(0x8A, Handler.OVERVIEW),
+  COMPARISON_PROPOSE(0x8B, Handler.COMPARISONS),
+  COMPARISON_PAGE(0x8C, Handler.COMPARISONS),
+  GET_VERSION(0xA0, Handler.LEADERLESS),
+  GET_VALUE(0xA1, Handler.LEADERLESS),
+  STORE(0xA2, Handler.LEADERLESS),
+  COMPARE(0xA3, Handler.LEADERLESS),
+  SWEEP(0xA4, Handler.LEADERLESS),
+  READ_JOURNAL(0xA5, Handler.LEADERLESS),
+  GET_VALUES(0xA6, Handler.LEADERLESS),
+  GET_VERSIONS(0xA7, Handler.LEADERLESS);
 
   /** The parts of a node that answer requests. */
   public enum Handler {
@@ -64,12 +63,12 @@ public enum PeerRequestKind {
   }
 
   private final int code;
-  private final int level;
+
   private final Handler handler;
 
-  PeerRequestKind(int code, int level, Handler handler) {
+  PeerRequestKind(int code, Handler handler) {
     this.code = code;
-    this.level = level;
+
     this.handler = handler;
   }
 
@@ -94,10 +93,5 @@ public enum PeerRequestKind {
 
   public int code() {
     return code;
-  }
-
-  /** A node that doesn't know this feature level ends the connection. */
-  public int level() {
-    return level;
   }
 }

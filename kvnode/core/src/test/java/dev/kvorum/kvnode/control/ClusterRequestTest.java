@@ -44,7 +44,6 @@ class ClusterRequestTest {
           new LocalShards(Clock.SYSTEM, () -> true),
           Set::of,
           () -> false,
-          () -> false,
           () -> 0,
           back -> new Traffic(1, 0, 0, back, 0));
 
@@ -55,6 +54,7 @@ class ClusterRequestTest {
   void requestsHaveTheirBytes() {
     assertBytes("810700000000000000", new ClusterRequest.GetNodeReport(7));
     assertBytes("8201000000000000000200000000000000", new ClusterRequest.TransferLeadership(1, 2));
+    assertBytes("920600000000000000", new ClusterRequest.Ping());
     assertBytes("8d", new ClusterRequest.GetBootstrapStatus());
     assertBytes("90", new ClusterRequest.GetClusterView());
   }

@@ -80,6 +80,10 @@ class OperationImpactCounterTest {
     return impactCounter.count(byNode, state, atMillis);
   }
 
+  private static NodeReport report(long requests, long failed, long pauseMillis, long bytes) {
+    return report(requests, failed, pauseMillis, bytes, new ShardBytes(1, bytes));
+  }
+
   private static NodeReport report(
       long requests, long failed, long pauseMillis, long bytes, ShardBytes... moved) {
     return new NodeReport(

@@ -15,32 +15,35 @@ import org.junit.jupiter.api.Test;
 class PingReplyTest {
 
   private static final byte[] PRESSURE = {1, 9};
+  private static final String DATED =
+      "03" + "0500000000000000" + "010600000000000000" + "00000000" + "02000000" + "0109";
+
+  private static final DateReport DATE = new DateReport(5, OptionalLong.of(6), DateJumps.NONE);
 
   @Test
-  void aReplyWithoutARunningTimeHasTheEarlierBytes() {
-    assertEquals("0109", hexOfReplyWith(0));
+  void theDateComesBeforeThePressureInFormat3() {
+    assertEquals(DATED, hexOfReplyWith(0));
   }
 
   @Test
   void theRunningTimeComesFirstInFormat4() {
-    assertEquals("04" + "5802000000000000" + "02000000" + "0109", hexOfReplyWith(600));
+    assertEquals("04" + "5802000000000000" + "1c000000" + DATED, hexOfReplyWith(600));
   }
 
   @Test
   void aReplyWithAllPartsIsReadBack() {
     var health = Optional.of(NodeHealth.SOUND);
-    var date = Optional.of(new DateReport(5, OptionalLong.of(6), DateJumps.NONE));
 
-    PingReply read = PingReply.decode(new PingReply(PRESSURE, health, date, 600).encode());
+    PingReply read = PingReply.decode(new PingReply(PRESSURE, health, DATE, 600).encode());
 
     assertArrayEquals(PRESSURE, read.pressure());
     assertEquals(health, read.health());
-    assertEquals(date, read.date());
+    assertEquals(DATE, read.date());
     assertEquals(600, read.runningSeconds());
   }
 
   private static String hexOfReplyWith(long runningSeconds) {
-    var reply = new PingReply(PRESSURE, Optional.empty(), Optional.empty(), runningSeconds);
+    var reply = new PingReply(PRESSURE, Optional.empty(), DATE, runningSeconds);
     return HexFormat.of().formatHex(reply.encode());
   }
 }

@@ -21,8 +21,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes of different versions read each other's reports while a cluster is upgraded. The files are
- * as release 0.1.0 writes them.
+ * Nodes of different versions read each other's reports while a cluster is upgraded. The files lack
+ * all members that have their default.
  */
 class ReportJsonTest {
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ComparisonCommand.Attempt;
 import dev.kvorum.kvnode.meta.ComparisonCommand.Compared;
 import dev.kvorum.kvnode.meta.ComparisonCommand.Failed;
@@ -22,7 +21,7 @@ class ComparisonCommandTest {
 
   private final ScriptedCluster cluster =
       new ScriptedCluster(
-          ScriptedCluster.formed(3, 3, 2).state.withLevel(FeatureLevel.COMPARISONS));
+          ScriptedCluster.formed(3, 3, 2).state.withLevel(ReplayLevels.REPLACEMENTS_IN_PLACE - 1));
 
   @Test
   void replicasAreEqualWhileAllShardsHaveARecentResult() {
@@ -94,10 +93,8 @@ class ComparisonCommandTest {
 
   @Test
   void nothingIsEqualWhereNothingIsCompared() {
-    cluster.state = cluster.state.withLevel(2);
-    assertEquals(
-        "UNKNOWN replicas are compared once the upgrade to 0.3.0 is finished", verdict(AT));
-    cluster.state = ScriptedCluster.formed(1, 1, 2).state.withLevel(FeatureLevel.COMPARISONS);
+
+    cluster.state = ScriptedCluster.formed(1, 1, 2).state;
     assertEquals("UNKNOWN no shard of a Raft keyspace has two replicas to compare", verdict(AT));
   }
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.KeyspaceCommand.ShardNodes;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -20,7 +19,7 @@ class LossCommandTest {
 
   /** Shards 1 and 2 are on nodes 1 to 3, and three more nodes are empty. */
   private final ScriptedCluster cluster =
-      new ScriptedCluster(FormedCluster.of(2, 3, 1, 2, 3).withLevel(FeatureLevel.LOST_SHARDS));
+      new ScriptedCluster(FormedCluster.of(2, 3, 1, 2, 3).withLevel(ReplayLevels.SURVIVORS - 1));
 
   LossCommandTest() {
     LongStream.of(4, 5, 6)

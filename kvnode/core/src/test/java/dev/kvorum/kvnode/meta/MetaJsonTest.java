@@ -51,7 +51,7 @@ class MetaJsonTest {
     check("cluster-state-busy.json", busy());
   }
 
-  /** A state of the first feature level has no such member, as nodes of 0.1.0 wouldn't know it. */
+  /** A state of the first feature level has no such member. */
   @Test
   void theFeatureLevelIsPartOfTheTextFromTheSecondOn() {
     ClusterState first = atFirstLevel(3, 3, 2);
@@ -81,14 +81,13 @@ class MetaJsonTest {
     ScriptedCluster cluster = new ScriptedCluster(atFirstLevel(4, 3, 1));
     cluster.does(RestoreCommandTest.begin("default", 17, true)).reaches(2);
     cluster.does(new RestoreCommand.Replace(1, 168, AT));
-    check("cluster-state-restore.json", cluster.state.withLevel(FeatureLevel.RESTORES));
+    check("cluster-state-restore.json", cluster.state.withLevel(2));
   }
 
   /** The survivor has only the lower half of its shard. */
   @Test
   void theStateOfAClusterWithASurvivorIsThisText() throws IOException {
-    var cluster =
-        new ScriptedCluster(FormedCluster.of(1, 3, 1, 2, 3).withLevel(FeatureLevel.SURVIVORS));
+    var cluster = new ScriptedCluster(FormedCluster.of(1, 3, 1, 2, 3).withLevel(6));
     long survivor = cluster.placeOn(1, 3).replica();
     var half = new ChooseSurvivors.Choice(HashRange.even(2).getFirst(), survivor, 90);
     cluster
@@ -111,7 +110,7 @@ class MetaJsonTest {
     cluster.does(RestoreRecordCommandTest.start(run, "default", "orders"));
     cluster.does(RestoreRecordCommandTest.begin(run, "default")).reaches(2);
     cluster.does(new RestoreCommand.Replace(1, 168, AT));
-    check("cluster-state-recorded-restore.json", cluster.state.withLevel(FeatureLevel.FILLS));
+    check("cluster-state-recorded-restore.json", cluster.state.withLevel(3));
   }
 
   /** With deletions that are to be forgotten, and a replica that has left. */
@@ -139,7 +138,7 @@ class MetaJsonTest {
     cluster.does(new MemberCommand.Promote(2, epoch + 2, learner, AT)).reaches(2);
     long leaving = cluster.placeOn(2, -1).replica();
     cluster.does(new MemberCommand.Leave(2, epoch + 3, leaving, AT)).reaches(2);
-    check("cluster-state-leaderless.json", cluster.state.withLevel(FeatureLevel.LEADERLESS));
+    check("cluster-state-leaderless.json", cluster.state.withLevel(2));
   }
 
   /** The files hold the texts that clusters have stored since the first feature level. */

@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.meta;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -11,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NextIdsTest {
-  private static final int LEVEL = FeatureLevel.DATED_VERSIONS;
+  private static final int LEVEL = ReplayLevels.DATED_VERSIONS;
   private static final long TODAY = 1_800_000_000_000L;
   private static final long DAY = Duration.ofDays(1).toMillis();
   private static final long YEAR = 365 * DAY;
@@ -60,7 +59,7 @@ class NextIdsTest {
         long date = now + error + random.nextLong(-5_000, 5_000);
         next = random.nextBoolean() ? next.openingAt(date, LEVEL) : next.afterLossAt(date, LEVEL);
         assertTrue(next.version() > used, "seed " + seed);
-        assertTrue(next.version() < NextIds.restoredVersionMax(now, LEVEL), "seed " + seed);
+        assertTrue(next.version() < NextIds.restoredVersionMax(now), "seed " + seed);
       }
     }
   }
@@ -68,15 +67,15 @@ class NextIdsTest {
   @Test
   void theVersionsOfACenturyUnderAnEarlierReleaseCanBeRestored() {
     long version = NEW.openingAt(TODAY, LEVEL - 1).version() + (36_525_000L << 32);
-    assertTrue(version < NextIds.restoredVersionMax(0, LEVEL));
+    assertTrue(version < NextIds.restoredVersionMax(0));
   }
 
   @Test
   void aClusterThatHasRestoredTheHighestVersionCanRestoreItsOwnBackups() {
-    NextIds next = NEW.above(NextIds.restoredVersionMax(TODAY, LEVEL), TODAY, LEVEL);
+    NextIds next = NEW.above(NextIds.restoredVersionMax(TODAY), TODAY, LEVEL);
     for (long now = TODAY + 1_000; now < TODAY + DAY; now += 1_000) {
       next = next.openingAt(now, LEVEL);
-      assertTrue(next.version() < NextIds.restoredVersionMax(now, LEVEL));
+      assertTrue(next.version() < NextIds.restoredVersionMax(now));
     }
   }
 }

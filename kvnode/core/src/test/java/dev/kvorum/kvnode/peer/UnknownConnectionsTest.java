@@ -264,7 +264,7 @@ class UnknownConnectionsTest {
               });
       asked.acquire(3); // the finder alone needs two seconds, in which the poller has eight rounds
 
-      again.lanes().requireLevel(FeatureLevel.RUNNING_TIMES);
+      again.lanes().requireLevel(FeatureLevel.OLDEST);
       again.lanes().accept();
 
       Await.until(

@@ -14,11 +14,8 @@ import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.http.common.HttpOptions;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.meta.NodeInfo;
-import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
@@ -48,8 +45,7 @@ class BackupsOverHttpTest {
   private final TestServers servers = new TestServers(options);
 
   @BeforeEach
-  void finishUpgrade() throws IOException {
-    servers.admin("POST /admin/upgrade");
+  void observeLeaders() {
     var led = new ObservedCluster.ShardSummary(FakeCluster.FIRST, Map.of());
     servers.cluster.observed =
         Optional.of(
@@ -116,13 +112,6 @@ class BackupsOverHttpTest {
     assertAnswer(503, "no majority", LEADERLESS_ROWS, "");
     servers.cluster.backups.page = new CutReply.Gone();
     assertAnswer(410, "dropped or replaced", LEADERLESS_ROWS, "");
-  }
-
-  @Test
-  void leaderlessPagesWaitForTheUpgrade() throws IOException {
-    try (var unfinished = new TestServers(HttpOptions.onAnyPort())) {
-      assertEquals(501, unfinished.admin(LEADERLESS_ROWS, "").status());
-    }
   }
 
   @Test
@@ -218,27 +207,6 @@ class BackupsOverHttpTest {
     long first =
         servers.cluster.state().keyspace("orders").orElseThrow().settings().versionsAbove();
     assertTrue(first > version + 100 * ageMillis);
-  }
-
-  @Test
-  void beforeTheUpgradeIsFinishedOnlyAClusterThatIsFarAheadRestoresSuchVersions()
-      throws IOException {
-    try (var old = new TestServers(HttpOptions.onAnyPort())) {
-      List<Long> nodes = old.cluster.state().nodes().stream().map(NodeInfo::id).toList();
-      old.cluster.change(new RaiseLevel(FeatureLevel.DATED_VERSIONS - 1, nodes));
-      long ahead = FakeCluster.NOW_MILLIS + Duration.ofDays(70 * 365).toMillis();
-      long version = (ahead / 1000 << 20) + 1_000_000;
-      String body =
-          BEGIN
-              .formatted("orders", false, FakeCluster.NOW_MILLIS)
-              .replace(":17,", ":" + version + ",");
-      assertEquals(409, old.admin("POST /admin/restores", body).status());
-
-      old.cluster.date = () -> ahead;
-      assertEquals(201, old.admin("PUT /admin/keyspaces/ahead", "{}").status());
-      old.cluster.date = () -> FakeCluster.NOW_MILLIS;
-      assertEquals(201, old.admin("POST /admin/restores", body).status());
-    }
   }
 
   @Test

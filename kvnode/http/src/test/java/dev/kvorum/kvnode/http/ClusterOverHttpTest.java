@@ -106,13 +106,13 @@ class ClusterOverHttpTest {
   void anUpgradeIsFinishedOnceNoNodeIsOld() throws IOException {
     cluster.levels.old.add(FakeCluster.LAST);
     assertEquals(
-        "{\"level\":1,\"newestLevel\":8,\"nodes\":[{\"id\":\"7\",\"ordinal\":0,\"level\":8},"
+        "{\"level\":7,\"newestLevel\":8,\"nodes\":[{\"id\":\"7\",\"ordinal\":0,\"level\":8},"
             + "{\"id\":\"17446744073709551615\",\"ordinal\":1,\"level\":8},"
-            + "{\"id\":\"101\",\"ordinal\":2,\"level\":8},{\"id\":\"102\",\"ordinal\":3,\"level\":1}],\"obstacle\":\"node"
+            + "{\"id\":\"101\",\"ordinal\":2,\"level\":8},{\"id\":\"102\",\"ordinal\":3,\"level\":7}],\"obstacle\":\"node"
             + " 3 is old\"}\n",
         answered(200, servers.admin("GET /admin/upgrade")));
     problem(409, "Node 3 is old", servers.admin("POST /admin/upgrade"));
-    assertEquals(1, cluster.state().level());
+    assertEquals(7, cluster.state().level());
     cluster.levels.old.clear();
     for (int i = 0; i < 2; i++) {
       String finished = answered(200, servers.admin("POST /admin/upgrade"));
@@ -124,7 +124,6 @@ class ClusterOverHttpTest {
   @Test
   void zonesWithNodesCanBePreferredForLeaders() throws IOException {
     String put = "PUT /admin/leader-zones";
-    answered(200, servers.admin("POST /admin/upgrade"));
     problem(
         409,
         "No node is in zone 'a': no node has the setting 'zone'",
@@ -147,8 +146,7 @@ class ClusterOverHttpTest {
   void theTopologyIsReplacedAsAWhole() throws IOException {
     String put = "PUT /admin/topology";
     String topology = "{\"machines\":{\"m1\":\"a\",\"m2\":\"\"},\"spreadOverZones\":true}";
-    problem(501, "upgrade", servers.admin(put, topology));
-    answered(200, servers.admin("POST /admin/upgrade"));
+
     for (String bad :
         List.of(
             "",
@@ -247,7 +245,6 @@ class ClusterOverHttpTest {
 
   @ParameterizedTest
   @CsvSource({
-    "PUT /admin/keyspaces/other,          {\"shards\":4},    501, kv upgrade",
     "PUT /admin/keyspaces/default,        {\"shards\":0},    400, 1 to 256",
     "PUT /admin/keyspaces/default,        {\"shards\":257},  400, 1 to 256",
     "PUT /admin/keyspaces/default,        {\"shards\":-1},   400, 1 to 256",
@@ -361,7 +358,6 @@ class ClusterOverHttpTest {
               new ObservedCluster(
                   List.of(), seen, Map.of(), Map.of(), List.of(), List.of(), List.of()));
         };
-    answered(200, servers.admin("POST /admin/upgrade"));
     polled.set(0);
     answered(201, servers.admin("PUT /admin/keyspaces/first", "{}"));
   }

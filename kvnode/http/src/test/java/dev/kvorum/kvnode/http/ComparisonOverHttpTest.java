@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.client.admin.AdminLevel;
@@ -27,17 +26,7 @@ class ComparisonOverHttpTest {
   @AutoClose private final TestServers servers = new TestServers();
 
   @Test
-  void belowLevel3NothingIsComparedOrReplaced() throws IOException {
-    answered(501, servers.admin("GET /admin/comparison"));
-    answered(501, servers.admin("POST /admin/comparison"));
-    answered(501, servers.admin(REPLACE, "{\"node\":2}"));
-    assertFalse(answered(200, servers.admin("GET /admin/cluster")).contains("comparison"));
-    assertFalse(metrics().contains("\nkvorum_suspect_replicas"));
-  }
-
-  @Test
   void aSuspectIsInTheComparisonTheClusterAndTheMetrics() throws IOException {
-    answered(200, servers.admin("POST /admin/upgrade"));
     assertTrue(metrics().contains("\nkvorum_comparison_age_seconds +Inf\n"));
     String begun = answered(202, servers.admin("POST /admin/comparison"));
     assertTrue(begun.contains("\"round\":1,\"running\":true"), begun);
@@ -69,7 +58,6 @@ class ComparisonOverHttpTest {
           """)
   void aRefusedReplacementChangesNothing(String shard, String body, int status, String says)
       throws IOException {
-    answered(200, servers.admin("POST /admin/upgrade"));
     servers.cluster.compared(1, 101L);
     ClusterState before = servers.cluster.state();
 
@@ -83,7 +71,6 @@ class ComparisonOverHttpTest {
   void onlyTheLevelAllSeesKeysAndTheAuditLogNamesTheNode(@TempDir Path folder) throws IOException {
     try (var closed = new ClosedServers(folder, AccessMode.ENFORCED);
         var audit = new CapturedLog("audit")) {
-      answered(200, closed.administer("POST /admin/upgrade", ""));
       closed.ports.cluster.compared(1, 101L);
       String operator = ClosedServers.bearer(closed.user("ann", AdminLevel.OPERATE));
 

@@ -61,7 +61,6 @@ public final class FakeCluster {
           new LocalShards(Clock.SYSTEM, () -> true),
           Set::of,
           () -> false,
-          () -> false,
           () -> 0,
           _ -> new Traffic(1000, 12, 3, 40, 4096));
   volatile Optional<ObservedCluster> observed = Optional.empty();

@@ -15,12 +15,12 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Nodes that are ready for the newest feature level at once, except for old ones. */
 public final class FakeFeatureLevels implements ClusterControl.FeatureLevels {
 
-  /** Ids of nodes that run the first release. */
+  /** Ids of nodes that know only the oldest level. */
   public final Set<Long> old = ConcurrentHashMap.newKeySet();
 
   @Override
   public OptionalInt levelOf(long node) {
-    return OptionalInt.of(old.contains(node) ? FeatureLevel.FIRST : FeatureLevel.NEWEST);
+    return OptionalInt.of(old.contains(node) ? FeatureLevel.OLDEST : FeatureLevel.NEWEST);
   }
 
   @Override

@@ -31,16 +31,8 @@ class GuardedRestoresOverHttpTest {
   }
 
   @Test
-  void allThatIsNewNeedsTheNewestLevel() throws IOException {
-    assertAnswer(200, "{'restores':[]}", "GET /admin/restores", "");
-    assertAnswer(501, "", "POST /admin/restores", plan("orders", ""));
-    assertAnswer(501, "", "POST /admin/restores/check", all(plan("orders", "")));
-    assertAnswer(501, "", "POST /admin/restores/start", start("one"));
-  }
-
-  @Test
   void theCheckNamesEveryKeyspaceThatIsRefusedAndChangesNothing() throws IOException {
-    upgrade(true);
+    observe(true);
     long before = servers.cluster.state().version();
     String replacing = "'cluster':'" + CLUSTER + "','replaces':'%d'";
 
@@ -57,7 +49,7 @@ class GuardedRestoresOverHttpTest {
 
   @Test
   void theCheckGivesThreeReasonsAndNamesTheOtherKeyspaces() throws IOException {
-    upgrade(false);
+    observe(false);
     String[] absent =
         Stream.of("a", "b", "c", "d", "e")
             .map(name -> plan(name, "'cluster':'" + CLUSTER + "','replaces':'4'"))
@@ -73,7 +65,7 @@ class GuardedRestoresOverHttpTest {
 
   @Test
   void theCheckCountsTheRoomOfAllKeyspacesTogether() throws IOException {
-    upgrade(false);
+    observe(false);
     String[] large =
         Stream.of("a", "b")
             .map(name -> plan(name, "").replace("'settings':{}", "'settings':{'shards':256}"))
@@ -85,16 +77,15 @@ class GuardedRestoresOverHttpTest {
 
   @Test
   void aKeyspaceWhoseReplicasAreSilentIsNotTakenForUnwritten() throws IOException {
-    servers.admin("POST /admin/upgrade");
 
     assertAnswer(503, "is unknown whether", "POST /admin/restores/check", all(plan("default", "")));
   }
 
   @Test
   void aKeyspaceThatWasWrittenDuringTheLoadIsNotClosed() throws IOException {
-    upgrade(false);
+    observe(false);
     assertAnswer(201, "default+1", "POST /admin/restores", plan("default", ""));
-    upgrade(true);
+    observe(true);
 
     assertAnswer(412, "was written", "POST /admin/restores/1/finish", "");
     assertFalse(servers.cluster.state().isClosed("default"));
@@ -102,7 +93,7 @@ class GuardedRestoresOverHttpTest {
 
   @Test
   void theRecordShowsProgressFailureAndResult() throws IOException {
-    upgrade(false);
+    observe(false);
     assertAnswer(200, "'phase':'pending'", "POST /admin/restores/start", start("one"));
     assertAnswer(201, "", "POST /admin/restores", plan("orders", RUN.formatted("one")));
     assertAnswer(
@@ -127,7 +118,7 @@ class GuardedRestoresOverHttpTest {
 
   @Test
   void badBodiesGetAReasonAndLeaveNoRecord() throws IOException {
-    upgrade(false);
+    observe(false);
     String start = "POST /admin/restores/start";
 
     assertAnswer(400, "needs cluster", "POST /admin/restores", plan("default", "'replaces':'0'"));
@@ -145,8 +136,7 @@ class GuardedRestoresOverHttpTest {
   }
 
   /** The replicas of {@code default} report whether they were written; shard 3 has a leader. */
-  private void upgrade(boolean isWritten) throws IOException {
-    servers.admin("POST /admin/upgrade");
+  private void observe(boolean isWritten) {
     var replica = new ObservedCluster.ReplicaSummary(true, 0, false, 0, isWritten, !isWritten);
     var shard =
         new ObservedCluster.ShardSummary(

@@ -98,7 +98,6 @@ class KeysOnAdminPortsTest {
   @Test
   void reportsNameKeysOnlyOverTlsIfClientsNeedIt() throws IOException {
     try (var servers = new ClosedServers(folder, AccessMode.OPEN, true, HttpLimits.DEFAULT)) {
-      overTls(servers, "POST /admin/upgrade");
       overTls(servers, "GET /kv/default/orders/17");
       servers.ports.cluster.compared(1, 101L);
 

@@ -4,10 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.control.ObservedCluster;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.NodeCapacity;
 import dev.kvorum.kvnode.meta.NodeInfo;
-import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import java.io.IOException;
 import java.util.HashMap;
@@ -35,7 +33,6 @@ class KeyspaceRoomTest {
 
   @Test
   void shardsThatTheHeapsDoNotHoldAreRefusedWithTheNumbers() throws IOException {
-    useLevel(FeatureLevel.BUDGETS);
     report(_ -> NodeCapacity.ofReplicas(10));
     assertShards(409, "needs 36 replicas, and the nodes have room for 34", "a", 12);
     assertShards(409, "has 2 of the 10 replicas that its heap holds", "default", 11);
@@ -49,7 +46,6 @@ class KeyspaceRoomTest {
 
   @Test
   void thePlanOfAReshardingChangesNothingAndIsRefusedAsTheReshardingWouldBe() throws IOException {
-    useLevel(FeatureLevel.BUDGETS);
     assertShards(201, "", "a", 6);
     String plan = "GET /admin/keyspaces/a/reshard-plan";
     var before = servers.cluster.state();
@@ -66,7 +62,6 @@ class KeyspaceRoomTest {
 
   @Test
   void unequalNodesAreUsedToTheLastReplica() throws IOException {
-    useLevel(FeatureLevel.BUDGETS);
     report(
         node ->
             NodeCapacity.ofReplicas(
@@ -77,7 +72,6 @@ class KeyspaceRoomTest {
 
   @Test
   void aFullNodeGetsNoReplica() throws IOException {
-    useLevel(FeatureLevel.BUDGETS);
     report(node -> new NodeCapacity(100, 10, 10, node == FakeCluster.LAST, 0, 100));
     assertAnswer(
         409, "lacks disk space", "POST /admin/shards/1/move", "{\"from\":\"7\",\"to\":\"102\"}");
@@ -92,14 +86,11 @@ class KeyspaceRoomTest {
   }
 
   @Test
-  void droppedAndReplacingKeyspacesCountApartFromLevelThreeOn() throws IOException {
-    useLevel(FeatureLevel.KEYSPACES);
+  void droppedAndReplacingKeyspacesCountApart() throws IOException {
     for (int i = 1; i < 64; i++) {
       assertShards(201, "", "k" + i, 1);
     }
     drop("k1");
-    assertAnswer(409, "65 keyspaces", "POST /admin/restores", RESTORE.formatted("default", 1));
-    useLevel(FeatureLevel.BUDGETS);
     assertShards(201, "", "last", 1);
     assertAnswer(201, "", "POST /admin/restores", RESTORE.formatted("default", 1));
     assertShards(409, "64 keyspaces", "more", 1);
@@ -109,7 +100,6 @@ class KeyspaceRoomTest {
 
   @Test
   void droppedShardsHaveALimitAndAreNotDeletedToMakeRoom() throws IOException {
-    useLevel(FeatureLevel.BUDGETS);
     for (String name : List.of("a", "b", "c")) {
       assertShards(201, "", name, 256);
       drop(name);
@@ -122,24 +112,15 @@ class KeyspaceRoomTest {
   @Tag("slow")
   @ParameterizedTest
   @CsvSource({"255, 1", "4, 255"})
-  void droppedKeyspacesLeaveRoomForRestoresFromLevelSixOn(int dropped, int shards)
-      throws IOException {
-    useLevel(FeatureLevel.RESTORE_RESERVE - 1);
+  void droppedKeyspacesLeaveRoomForRestores(int dropped, int shards) throws IOException {
     for (int i = 0; i < dropped; i++) {
       assertShards(201, "", "k" + i, shards);
       drop("k" + i);
     }
     String restore = RESTORE.formatted("default", shards);
-    assertAnswer(409, "may have 256 and 1024", "POST /admin/restores", restore);
-
-    useLevel(FeatureLevel.RESTORE_RESERVE);
 
     assertShards(409, "may have 256 and 1024", "more", shards);
     assertAnswer(201, "", "POST /admin/restores", restore);
-  }
-
-  private void useLevel(int level) {
-    servers.cluster.change(new RaiseLevel(level, nodes()));
   }
 
   private List<Long> nodes() {

@@ -21,7 +21,6 @@ class KeyspacesOverHttpTest {
   @BeforeEach
   void start() throws IOException {
     servers = new TestServers();
-    answered(200, servers.admin("POST /admin/upgrade"));
   }
 
   @AfterEach

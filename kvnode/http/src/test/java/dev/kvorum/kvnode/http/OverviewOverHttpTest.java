@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Node 7 answers. It leads shard 1; the second node leads meta and shard 2. */
 class OverviewOverHttpTest {
 
-  private static final long OLD = 101;
+  private static final long THIRD = 101;
 
   private final TestServers servers = new TestServers();
   private final FakeOverviewSource source = servers.cluster.overview;
@@ -56,7 +56,7 @@ class OverviewOverHttpTest {
         Files.readAllBytes(
             Path.of("src/test/resources/http/node-overview-of-a-later-version.json"));
     source.nodes.put(FakeNode.BIG_ID, _ -> reply);
-    servers.cluster.levels.old.add(OLD);
+
     assertEquals(
         202, servers.admin("POST /admin/shards/1/move", "{\"from\":\"2\",\"to\":\"3\"}").status());
     source.silentSinceNanos.put(FakeCluster.LAST, source.clock.nanos());
@@ -65,10 +65,6 @@ class OverviewOverHttpTest {
 
     String json = servers.admin("GET /admin/overview").text();
     HttpGoldenFiles.check("overview.json", json.replace(ConsoleFiles.bundled().build(), "BUILD"));
-    assertEquals(
-        List.of(FakeNode.BIG_ID, FakeCluster.LAST),
-        source.asked.stream().map(Map.Entry::getKey).toList(),
-        "an old node is not asked");
   }
 
   @Test
@@ -145,29 +141,20 @@ class OverviewOverHttpTest {
   @Test
   void aNodeKeepsItsNameWhileItIsSilentOrItsReplyIsUnreadable() throws IOException {
     source.nodes.put(
-        OLD,
+        THIRD,
         request ->
             new String(source.own.apply(request), UTF_8).replace("kv-0", "ann").getBytes(UTF_8));
     assertEquals("ready", overview("").at("/nodes/2/state").asText());
-    source.nodes.put(OLD, _ -> "{}".getBytes(UTF_8));
+    source.nodes.put(THIRD, _ -> "{}".getBytes(UTF_8));
     source.clock.passMillis(1000);
     JsonNode node = overview("").at("/nodes/2");
     assertEquals("ann silent", node.path("name").asText() + " " + node.path("state").asText());
   }
 
   @Test
-  void anOldNodeIsSilentOnceItIsNoLongerHeard() throws IOException {
-    servers.cluster.levels.old.add(OLD);
-    source.silentSinceNanos.put(OLD, source.clock.nanos());
-    assertEquals("silent", overview("").at("/nodes/2/state").asText());
-  }
-
-  @Test
-  void theComparisonIsThereOnceTheUpgradeIsFinished() throws IOException {
+  void aFinishedUpgradeIsNotShown() throws IOException {
     assertEquals(200, servers.admin("POST /admin/upgrade").status());
-    JsonNode overview = overview("");
-    assertEquals("unknown", overview.at("/comparison/verdict").asText());
-    assertFalse(overview.has("upgrade"));
+    assertFalse(overview("").has("upgrade"));
   }
 
   @Test

@@ -60,7 +60,6 @@ class PermitsTest {
                 new LocalShards(Clock.SYSTEM, () -> true),
                 Set::of,
                 () -> false,
-                () -> false,
                 () -> 0,
                 _ -> new Traffic(0, 0, 0, 0, 0)),
             Clock.SYSTEM,

@@ -21,8 +21,6 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.MetaJson;
-import dev.kvorum.kvnode.meta.NodeInfo;
-import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.FakeClock;
@@ -88,10 +86,8 @@ class SharingOverHttpTest {
     assertEquals(List.of("1", "2"), top.missingNodes());
     assertEquals(top.users().subList(1, 2), top("?sort=refusals&limit=1").users());
 
-    servers.ports.cluster.levels.old.add(FakeCluster.LAST);
     clock.passMillis(60_000);
     assertEquals(List.of(), top("").users());
-    assertEquals(List.of("1", "2", "3"), top("").missingNodes());
   }
 
   @Test
@@ -284,25 +280,6 @@ class SharingOverHttpTest {
         servers
             .administer("PUT /admin/keyspaces/default", "{\"logWrites\":" + value + "}")
             .status());
-  }
-
-  @Test
-  void theSettingsWaitForTheUpgrade() throws IOException {
-    try (var old = new TestServers()) {
-      old.cluster.change(
-          new RaiseLevel(4, old.cluster.state().nodes().stream().map(NodeInfo::id).toList()));
-      assertEquals(201, old.admin("PUT /admin/users/shop", "{}").status());
-      ClusterState before = old.cluster.state();
-      assertEquals(
-          501, old.admin("PUT /admin/users/shop/limits", "{\"bytesPerSecond\":1}").status());
-      assertEquals(501, old.admin("PUT /admin/keyspaces/logged", "{\"logWrites\":true}").status());
-      assertEquals(
-          200, old.admin("PUT /admin/keyspaces/default", "{\"logWrites\":false}").status());
-      assertEquals(before, old.cluster.state());
-      String stored = new String(MetaJson.encode(before), UTF_8);
-      assertFalse(stored.contains("limits") || stored.contains("logWrites"), stored);
-      assertEquals(before, MetaJson.decode(stored.getBytes(UTF_8), ClusterState.class));
-    }
   }
 
   @Test

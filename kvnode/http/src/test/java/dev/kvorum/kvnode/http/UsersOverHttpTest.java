@@ -22,7 +22,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,11 +35,6 @@ class UsersOverHttpTest {
 
   private final TestServers servers = new TestServers();
   private final FakeCluster cluster = servers.cluster;
-
-  @BeforeEach
-  void finishUpgrade() {
-    cluster.change(cluster.levels.command(cluster.state()));
-  }
 
   @AfterEach
   void close() {
@@ -155,13 +149,6 @@ class UsersOverHttpTest {
       }
     }
     assertEquals(20, cluster.state().access().users().size());
-  }
-
-  @Test
-  void usersNeedTheUpgradeToBeFinished() throws IOException {
-    try (var old = new TestServers()) {
-      assertEquals(501, old.admin("PUT /admin/users/orders", RIGHTS).status());
-    }
   }
 
   @ParameterizedTest

@@ -57,39 +57,15 @@ public record ClusterObservation(
    *     and of its applied state
    * @param replicas by replica id, all that the leader's configuration has
    * @param frozenIndex where the log was frozen for a merge, if it is
-   * @param clock as of the observation; empty if its leader doesn't tell it
    */
   public record ShardSeen(
-      long leader,
-      long reached,
-      Map<Long, ReplicaSeen> replicas,
-      OptionalLong frozenIndex,
-      Optional<ShardClock> clock) {
+      long leader, long reached, Map<Long, ReplicaSeen> replicas, OptionalLong frozenIndex) {
 
     /** Of a leaderless shard. */
     public static final long NO_LEADER = 0;
 
     public ShardSeen {
       replicas = Map.copyOf(replicas);
-    }
-
-    public ShardSeen(
-        long leader, long reached, Map<Long, ReplicaSeen> replicas, OptionalLong frozenIndex) {
-      this(leader, reached, replicas, frozenIndex, Optional.empty());
-    }
-  }
-
-  /**
-   * The time by which a shard's keys expire.
-   *
-   * @param millis since the epoch of Unix
-   * @param loggedMillis the stamp of the last entry, behind which no later leader goes back
-   * @param hasDeadlines whether any key has a TTL
-   */
-  public record ShardClock(long millis, long loggedMillis, boolean hasDeadlines) {
-
-    public ShardClock after(long passedMillis) {
-      return new ShardClock(millis + passedMillis, loggedMillis, hasDeadlines);
     }
   }
 
@@ -119,7 +95,7 @@ public record ClusterObservation(
    *
    * @param epoch of the last step that the replica has applied
    * @param adopting whether it still takes over data of another replica beside it
-   * @param bytes size of its engine; 0 if the node doesn't tell it
+   * @param bytes size of its engine
    * @param leaderless of a leaderless replica
    * @param written whether it knows of a write
    * @param unwritten one if it says that it knows of none

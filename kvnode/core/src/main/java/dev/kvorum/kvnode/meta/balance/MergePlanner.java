@@ -115,14 +115,7 @@ final class MergePlanner {
         return false;
       }
     }
-    if (!MergeClocks.agree(balancerContext, pair.receiver(), pair.donor())) {
-      // The operator knows this wait by its words, as released nodes report nothing else of it.
-      balancerContext.addBlocked(
-          "to be merged, its time has to come close to its neighbour's: keys with a TTL would"
-              + " expire too early",
-          pair.donor());
-      return false;
-    }
+
     ShardDescriptor donor = pair.donor();
     return !wasGivenUpLately(balancerContext, pair)
         && balancerContext.hasRoomToReshard(

@@ -50,39 +50,17 @@ final class MergeProgress {
         && donor.replicas().stream()
             .allMatch(place -> has(balancerContext, donor, place, frozen.getAsLong()))
         && balancerContext.hasCaughtUpMajority(receiver)) {
-      if (!MergeClocks.agree(balancerContext, receiver, donor)) {
-        return unfreeze(
-            balancerContext,
-            merge,
-            "the time of shard %d is no longer that of shard %d"
-                .formatted(donor.id(), receiver.id()));
-      }
-      if (!MergeClocks.isLogged(balancerContext, receiver, donor)) {
-        return unfreezeIfLate(
-            balancerContext, merge, "shard %d has not logged its time".formatted(receiver.id()));
-      }
       return balancerContext.commit(
           new Absorb(merge.id(), frozen.getAsLong(), balancerContext.now()),
           "every replica of shard %d has it up to where it was frozen".formatted(donor.id()));
     }
-    return unfreezeIfLate(balancerContext, merge, "not all of its replicas say that they have it");
-  }
-
-  private static Optional<BalancerStep> unfreezeIfLate(
-      BalancerContext balancerContext, Merge merge, String missing) {
     long millis = balancerContext.limits().freezeMillis();
     return balancerContext.since(merge.course().enteredAtMillis()) >= millis
-        ? unfreeze(
-            balancerContext,
-            merge,
-            "shard %d is frozen for %d ms or more, and %s"
-                .formatted(merge.donor(), millis, missing))
+        ? balancerContext.commit(
+            new Unfreeze(merge.id(), balancerContext.now()),
+            "shard %d is frozen for %d ms or more, and not all of its replicas say that they have it"
+                .formatted(merge.donor(), millis))
         : Optional.empty();
-  }
-
-  private static Optional<BalancerStep> unfreeze(
-      BalancerContext balancerContext, Merge merge, String why) {
-    return balancerContext.commit(new Unfreeze(merge.id(), balancerContext.now()), why);
   }
 
   /**

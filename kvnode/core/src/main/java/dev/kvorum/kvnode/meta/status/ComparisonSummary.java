@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.meta.status;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.ShardComparison;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
@@ -58,7 +57,7 @@ public record ComparisonSummary(
                 suspects == 1
                     ? "1 replica differs from the others"
                     : suspects + " replicas differ from the others")
-            : doubt(state, shards, nowMillis, validMillis);
+            : doubt(shards, nowMillis, validMillis);
     return new ComparisonSummary(
         suspects > 0 ? Verdict.DIFFERENT : reason.isPresent() ? Verdict.UNKNOWN : Verdict.EQUAL,
         reason.orElse(""),
@@ -98,12 +97,7 @@ public record ComparisonSummary(
   }
 
   private static Optional<String> doubt(
-      ClusterState state, List<ShardDescriptor> shards, long nowMillis, long validMillis) {
-    if (state.level() < FeatureLevel.COMPARISONS) {
-      return Optional.of(
-          "replicas are compared once the upgrade to %s is finished"
-              .formatted(FeatureLevel.release(FeatureLevel.COMPARISONS)));
-    }
+      List<ShardDescriptor> shards, long nowMillis, long validMillis) {
     if (shards.isEmpty()) {
       return Optional.of("no shard of a Raft keyspace has two replicas to compare");
     }

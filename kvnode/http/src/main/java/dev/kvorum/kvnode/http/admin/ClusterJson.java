@@ -40,7 +40,7 @@ record ClusterJson(ClusterState state, Optional<ObservedCluster> observed, NodeS
         .toList();
   }
 
-  ClusterInfo whole(boolean onKubernetes, Optional<ComparisonInfo> comparison) {
+  ClusterInfo whole(boolean onKubernetes, ComparisonInfo comparison) {
     Survival survival =
         observed
             .map(seen -> Survival.of(state, this::isReachable, seen::isCaughtUp, onKubernetes))
@@ -61,7 +61,7 @@ record ClusterJson(ClusterState state, Optional<ObservedCluster> observed, NodeS
         state
             .permit()
             .map(permit -> new ClusterInfo.Permit(Labels.id(permit.node()), permit.untilMillis())),
-        comparison);
+        Optional.of(comparison));
   }
 
   private ClusterInfo.Copy copy(CopySummary copy) {

@@ -15,7 +15,6 @@ import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.meta.RequestValidation;
@@ -50,11 +49,7 @@ record ClusterService(NodeControl node, ClusterControl cluster) {
 
   private ClusterInfo whole(ClusterState state) {
     return new ClusterJson(state, cluster.clusterView(), node.status())
-        .whole(
-            node.isOnKubernetes(),
-            state.level() >= FeatureLevel.COMPARISONS
-                ? Optional.of(ComparisonJson.totals(cluster.comparisons().summary(state)))
-                : Optional.empty());
+        .whole(node.isOnKubernetes(), ComparisonJson.totals(cluster.comparisons().summary(state)));
   }
 
   private UpgradeInfo upgrade(ClusterState state) {

@@ -23,10 +23,8 @@ import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.metrics.Metrics;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
-import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import dev.kvorum.kvnode.watch.WatchCursor;
 import io.helidon.http.HeaderValues;
@@ -193,9 +191,7 @@ final class CutService {
             query.bytes64("from64").orElse(new byte[0]),
             bytesMax(query),
             query.flag("sum-only"));
-    if (ClusterService.member(cluster.state()).level() < FeatureLevel.LEADERLESS_BACKUPS) {
-      return Answer.refused(new Outcome.FeatureNotEnabled());
-    }
+    ClusterService.member(cluster.state());
     return switch (cluster.backups().readLeaderless(page)) {
       case CutReply.Page(byte[] encoded) -> binary(encoded);
       case CutReply.Failed(String why) ->

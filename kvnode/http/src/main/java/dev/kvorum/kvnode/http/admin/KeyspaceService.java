@@ -14,7 +14,6 @@ import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.QueryParameters;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.Keyspace;
@@ -110,10 +109,7 @@ final class KeyspaceService {
     if (existing.isEmpty() && onlyChanges) {
       return Answer.problem(unknown(state, name));
     }
-    boolean logsWrites = body.logWrites().orElse(false);
-    if (logsWrites && state.level() < FeatureLevel.WRITE_LOGS) {
-      return Answer.refused(new Outcome.FeatureNotEnabled());
-    }
+
     if (existing.isPresent()) {
       return change(existing.get(), body);
     }
@@ -125,7 +121,7 @@ final class KeyspaceService {
     }
     checkHasHistory(body, 0);
     AdminRequestOutcome made = cluster.keyspaces().create(name, plan(state, body));
-    if (logsWrites) {
+    if (body.logWrites().orElse(false)) {
       made = withWriteLog(made, name);
     }
     return made instanceof AdminRequestOutcome.Refused
@@ -196,13 +192,10 @@ final class KeyspaceService {
             replicas ->
                 changes.add(
                     () -> cluster.keyspaces().setReplicationFactor(keyspace.id(), replicas)));
-    // Below its feature level each keyspace keeps keys, and the request for that must pass.
     body.historyKeeps()
-        .filter(_ -> body.extendsHistory() || state().level() >= FeatureLevel.FULL_HISTORIES)
         .ifPresent(
             keeps -> changes.add(() -> cluster.keyspaces().setHistoryKeeps(keyspace.id(), keeps)));
     body.logWrites()
-        .filter(_ -> state().level() >= FeatureLevel.WRITE_LOGS)
         .ifPresent(
             logs -> changes.add(() -> cluster.keyspaces().setLogWrites(keyspace.id(), logs)));
     body.quotaBytes()
@@ -245,10 +238,9 @@ final class KeyspaceService {
 
   /** Whether meta may have another replication factor than this node's map, which can be old. */
   private boolean mayHaveChanged(Keyspace keyspace) {
-    ClusterState state = state();
-    return state.level() >= FeatureLevel.REPLICATION_FACTOR
-        && KeyspaceValidation.replicationFactor(state, keyspace.id(), keyspace.replicationFactor())
-            .isEmpty();
+    return KeyspaceValidation.replicationFactor(
+            state(), keyspace.id(), keyspace.replicationFactor())
+        .isEmpty();
   }
 
   /** A default TTL and a history need an order of writes. */

@@ -15,7 +15,6 @@ import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.QueryParameters;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.LossCommand;
@@ -120,12 +119,7 @@ record LossService(ClusterControl cluster) {
   }
 
   private RecoveryPlan plan(ClusterState state, Keyspace keyspace) {
-    if (state.level() < FeatureLevel.SURVIVORS) {
-      throw Problem.of(
-              ProblemType.CHANGE_REFUSED,
-              "Until the upgrade to 0.6.0 is finished, only a salvage saves a surviving replica: see docs/operate/lost-shards.md.")
-          .asException();
-    }
+
     return cluster.backups().planRecovery(state, evidence(state).of(keyspace));
   }
 

@@ -6,9 +6,7 @@ import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.overview.OverviewRounds;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.shard.machine.TimeCommand;
-import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -45,9 +43,7 @@ record OutageService(ClusterControl cluster, OverviewRounds rounds) {
    * Succeeds only if all shards have confirmed, and no leader has an undecided outage afterwards.
    */
   private Answer<OutageList> decide(TimeCommand.Decision decision) {
-    if (ClusterService.member(cluster.state()).level() < FeatureLevel.LOGGED_DATES) {
-      return Answer.refused(new Outcome.FeatureNotEnabled());
-    }
+    ClusterService.member(cluster.state());
     List<Long> unconfirmed = cluster.outages().decide(decision);
     OutageList after = rounds.outages();
     List<String> open =

@@ -80,12 +80,11 @@ final class OverviewService {
     if (state.level() < FeatureLevel.NEWEST) {
       json.set("upgrade", AdminJson.write(UpgradeJson.of(state, cluster.levels())));
     }
-    if (state.level() >= FeatureLevel.COMPARISONS) {
-      ComparisonInfo suspects =
-          ComparisonJson.withShards(
-              cluster.comparisons().summary(state), shard -> !shard.suspects().isEmpty(), false);
-      json.set("comparison", AdminJson.write(suspects));
-    }
+
+    ComparisonInfo suspects =
+        ComparisonJson.withShards(
+            cluster.comparisons().summary(state), shard -> !shard.suspects().isEmpty(), false);
+    json.set("comparison", AdminJson.write(suspects));
     json.put("build", ConsoleFiles.bundled().build());
   }
 

@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.http.metrics;
 
 import dev.kvorum.kvnode.control.ClusterControl;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.status.ComparisonSummary;
 import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;
@@ -30,7 +29,6 @@ final class ComparisonCollector extends Collector {
             List.<String>of());
     cluster
         .state()
-        .filter(state -> state.level() >= FeatureLevel.COMPARISONS)
         .map(cluster.comparisons()::summary)
         .ifPresent(
             summary -> {

@@ -29,14 +29,7 @@ record NodeOverview(
       JsonMapper.builder()
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-          .addMixIn(TimeStatus.class, TimeStatusJson.class)
           .build();
-
-  /** A node of 0.6.0 tells no counted outages. */
-  private interface TimeStatusJson {
-    @JsonSetter(nulls = Nulls.AS_EMPTY)
-    List<TimeStatus.CountedOutage> lastCounted();
-  }
 
   /**
    * @param detail what it waits for
@@ -46,9 +39,8 @@ record NodeOverview(
    * @param silentMillis by the id of each node that it no longer hears
    * @param replicas by shard
    * @param sweepAgeMillis by shard, of the leaderless replicas that have swept
-   * @param time one, or none from a node before 0.6.0
-   * @param refusedCopies none from a node before 0.7.0
-   * @param admin its admin port; none on Kubernetes, or from a node before 0.8.0
+   * @param time always one
+   * @param admin its admin port; none on Kubernetes, or if the node doesn't know feature level 8
    */
   record Status(
       String name,
@@ -63,8 +55,8 @@ record NodeOverview(
       Map<Long, Long> silentMillis,
       Map<Long, Replica> replicas,
       Map<Long, Long> sweepAgeMillis,
-      @JsonSetter(nulls = Nulls.AS_EMPTY) List<TimeStatus> time,
-      @JsonSetter(nulls = Nulls.AS_EMPTY) List<RefusedCopy> refusedCopies,
+      List<TimeStatus> time,
+      List<RefusedCopy> refusedCopies,
       @JsonSetter(nulls = Nulls.AS_EMPTY) List<Deployment.AdminPort> admin) {}
 
   /**

@@ -5,7 +5,6 @@ import dev.kvorum.kvnode.control.OutageRequests;
 import dev.kvorum.kvnode.health.TimeStatus;
 import dev.kvorum.kvnode.health.TimeStatus.ShardOutage;
 import dev.kvorum.kvnode.http.common.Labels;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,8 +19,7 @@ record OutageReports(Overview overview) {
     List<ShardOutage> counted = new ArrayList<>();
     List<String> unknown = new ArrayList<>();
     for (OverviewShard shard : overview.servingShards()) {
-      if (overview.state().level() >= FeatureLevel.LOGGED_DATES
-          && OutageRequests.concern(overview.state(), shard.descriptor())) {
+      if (OutageRequests.concern(overview.state(), shard.descriptor())) {
         Optional<TimeStatus> time = timeOfLeader(shard);
         if (time.isEmpty()) {
           unknown.add(Labels.id(shard.id()));

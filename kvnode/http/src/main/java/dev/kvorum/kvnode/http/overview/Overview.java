@@ -49,13 +49,7 @@ record Overview(
                 Comparator.comparingInt(
                         (ShardDescriptor shard) -> keyspaces.indexOf(shard.keyspace()))
                     .thenComparingLong(shard -> shard.range().from()))
-            .map(
-                shard ->
-                    new ShardReports(
-                        shard,
-                        state.isLeaderless(shard),
-                        byId,
-                        observed.map(seen -> seen.shards().get(shard.id()))))
+            .map(shard -> new ShardReports(shard, state.isLeaderless(shard), byId))
             .map(ShardReports::merge)
             .toList());
   }

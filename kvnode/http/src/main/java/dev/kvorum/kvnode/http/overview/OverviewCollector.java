@@ -4,7 +4,6 @@ import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.http.common.Labels;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.overview.OverviewRequest;
@@ -114,7 +113,7 @@ final class OverviewCollector {
   private Map<Long, Answer> ask(ClusterState state, long self, long deadline) {
     Map<Long, CompletableFuture<Optional<Arrival>>> open = new LinkedHashMap<>();
     for (NodeInfo node : state.nodes()) {
-      if (node.id() != self && levelOf(node.id()).orElse(0) >= FeatureLevel.OVERVIEW) {
+      if (node.id() != self && levelOf(node.id()).isPresent()) {
         open.put(
             node.id(),
             source
@@ -177,20 +176,15 @@ final class OverviewCollector {
     Optional<Heard> last = heard(info.id());
     Optional<NodeOverview> told = Optional.ofNullable(answers.get(info.id())).map(Answer::overview);
     OptionalInt level = levelOf(info.id());
-    boolean isOld =
-        level.isPresent()
-            && level.getAsInt() < FeatureLevel.OVERVIEW
-            && !source.silentSinceNanos().containsKey(info.id());
+
     OverviewNode.State state =
         told.map(answer -> OverviewNode.State.of(answer.status().phase()))
-            .orElse(isOld ? OverviewNode.State.OLD : OverviewNode.State.SILENT);
+            .orElse(OverviewNode.State.SILENT);
     return new OverviewNode(
         info,
         last.map(Heard::name).orElseGet(() -> Runbook.likelyName(source.deployment(), info)),
         state,
-        state == OverviewNode.State.OLD
-            ? Optional.of(FeatureLevel.release(level.orElseThrow()))
-            : last.map(Heard::version),
+        last.map(Heard::version),
         level.isPresent() ? level : last.map(Heard::level).orElse(level),
         told.map(NodeOverview::status),
         told.map(NodeOverview::uptimeMillis).orElse(0L),

@@ -107,7 +107,7 @@ final class OverviewJson {
             .put("health", Labels.word(shard.health()))
             .put("spareVoters", shard.spareVoters());
     shard.leader().ifPresent(leader -> json.put("leader", Labels.id(leader.node())));
-    shard.leader().flatMap(OverviewShard.Leader::term).ifPresent(term -> json.put("term", term));
+    shard.leader().ifPresent(leader -> json.put("term", leader.term()));
     shard.replicas().stream()
         .flatMap(replica -> replica.bytes().stream())
         .max(Long::compare)

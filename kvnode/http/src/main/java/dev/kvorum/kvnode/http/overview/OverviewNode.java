@@ -12,9 +12,9 @@ import java.util.OptionalLong;
  * A node of the map, and what is known of it now.
  *
  * @param version the last one heard, as is {@code level}
- * @param status empty if it is silent or old
+ * @param status empty if it is silent
  * @param silentMillis empty unless it is silent, and some node has heard it before
- * @param health empty unless it answers the pings of this node, and tells
+ * @param health empty unless it answers the pings of this node
  */
 record OverviewNode(
     NodeInfo info,
@@ -33,9 +33,7 @@ record OverviewNode(
     WARMING_UP,
     UNHEALTHY,
     STOPPING,
-    SILENT,
-    /** Connected, but of a version that has no overview. */
-    OLD;
+    SILENT;
 
     static State of(NodeControl.Phase phase) {
       return switch (phase) {
@@ -56,7 +54,7 @@ record OverviewNode(
     return state == State.SILENT;
   }
 
-  /** Empty if the node is silent, or of a version that doesn't tell. */
+  /** Empty if the node is silent. */
   Optional<TimeStatus> time() {
     return status.flatMap(told -> told.time().stream().findFirst());
   }

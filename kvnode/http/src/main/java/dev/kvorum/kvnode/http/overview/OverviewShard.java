@@ -31,10 +31,7 @@ record OverviewShard(
     REPLICA
   }
 
-  /**
-   * @param term empty if only old nodes have replicas
-   */
-  record Leader(long node, Optional<Long> term) {}
+  record Leader(long node, long term) {}
 
   /**
    * @param isSick whether it is damaged, or its disk hangs

@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.http.overview;
 
 import dev.kvorum.kvnode.control.ClusterControl;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.overview.OverviewRequest;
@@ -11,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /** Asks the other nodes whether they are ready. */
@@ -28,16 +26,12 @@ public record ReadyPeers(ClusterControl cluster, long self) {
     return ready > 0 && 2 * ready >= nodes.size();
   }
 
-  /** A connected node of an older version can't be asked. It has no warm-up, so it counts. */
   private CompletableFuture<Boolean> isReady(long node) {
     OverviewSource source = cluster.overview();
-    OptionalInt level = cluster.levels().levelOf(node);
-    if (level.isEmpty() || source.silentSinceNanos().containsKey(node)) {
+    if (cluster.levels().levelOf(node).isEmpty() || source.silentSinceNanos().containsKey(node)) {
       return CompletableFuture.completedFuture(false);
     }
-    if (level.getAsInt() < FeatureLevel.OVERVIEW) {
-      return CompletableFuture.completedFuture(true);
-    }
+
     return source
         .ask(node, OverviewRequest.PHASE, source.clock().nanos() + TIMEOUT_NANOS)
         .thenApply(

@@ -13,7 +13,7 @@ import dev.kvorum.kvnode.text.ShellWord;
  */
 record Runbook(Deployment deployment, OverviewNode self) {
 
-  /** The name of a node that was never heard; below feature level 4 the map has none. */
+  /** The name of a node that was never heard. The map has none until the node has told it. */
   static String likelyName(Deployment deployment, NodeInfo node) {
     if (!node.name().isEmpty()) {
       return node.name();

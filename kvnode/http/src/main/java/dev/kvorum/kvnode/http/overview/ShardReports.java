@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.http.overview;
 
-import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.http.overview.OverviewShard.Leader;
 import dev.kvorum.kvnode.http.overview.OverviewShard.Replica;
 import dev.kvorum.kvnode.http.overview.OverviewShard.Role;
@@ -19,13 +18,8 @@ import java.util.Optional;
  * Pure.
  *
  * @param nodes by id
- * @param observed the coordinator's view, which counts only for what old nodes can't say
  */
-record ShardReports(
-    ShardDescriptor shard,
-    boolean isLeaderless,
-    Map<Long, OverviewNode> nodes,
-    Optional<ObservedCluster.ShardSummary> observed) {
+record ShardReports(ShardDescriptor shard, boolean isLeaderless, Map<Long, OverviewNode> nodes) {
 
   OverviewShard merge() {
     Optional<Leader> leader = isLeaderless ? Optional.empty() : leader().filter(this::hasState);
@@ -46,13 +40,7 @@ record ShardReports(
   private Optional<Leader> leader() {
     return shard.nodes().stream()
         .flatMap(node -> leaderKnownTo(node).stream())
-        .max(Comparator.comparing(leader -> leader.term().orElseThrow()))
-        .or(
-            () ->
-                observed
-                    .map(ObservedCluster.ShardSummary::leader)
-                    .filter(this::isOld)
-                    .map(node -> new Leader(node, Optional.empty())));
+        .max(Comparator.comparingLong(Leader::term));
   }
 
   /** A node that answers speaks for itself. A follower speaks for one that only it hears. */
@@ -63,7 +51,7 @@ record ShardReports(
             told ->
                 told.leader() == node
                     || status(told.leader()).isEmpty() && hears(node, told.leader()))
-        .map(told -> new Leader(told.leader(), Optional.of(told.term())));
+        .map(told -> new Leader(told.leader(), told.term()));
   }
 
   private Replica replica(Placement place, Optional<Leader> leader) {
@@ -89,7 +77,7 @@ record ShardReports(
             && (isMissing || isUnheard || isBehind),
         isSick,
         lag,
-        own.map(NodeOverview.Replica::bytes).or(() -> bytesOnOldNode(place)),
+        own.map(NodeOverview.Replica::bytes),
         status(node).map(told -> told.sweepAgeMillis().get(shard.id())));
   }
 
@@ -119,13 +107,6 @@ record ShardReports(
     };
   }
 
-  private Optional<Long> bytesOnOldNode(Placement place) {
-    return observed
-        .filter(_ -> isOld(place.node()))
-        .map(seen -> seen.replicas().get(place.replica()))
-        .map(ObservedCluster.ReplicaSummary::bytes);
-  }
-
   private boolean hasState(Leader leader) {
     return health(leader.node())
         .damageOf(shard.replicaOn(leader.node()).orElse(0))
@@ -139,10 +120,6 @@ record ShardReports(
 
   private boolean hears(long node, long other) {
     return node(node).filter(found -> found.hears(other)).isPresent();
-  }
-
-  private boolean isOld(long node) {
-    return node(node).filter(found -> found.state() == OverviewNode.State.OLD).isPresent();
   }
 
   private Optional<NodeOverview.Replica> report(long node) {

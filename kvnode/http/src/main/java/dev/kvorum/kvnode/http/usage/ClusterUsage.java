@@ -4,7 +4,6 @@ import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.admin.TopInfo;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.http.common.Json;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.overview.OverviewRequest;
@@ -68,7 +67,7 @@ public final class ClusterUsage {
   }
 
   private CompletableFuture<Optional<byte[]>> ask(long other, long deadlineNanos) {
-    return cluster.levels().levelOf(other).orElse(0) >= FeatureLevel.USAGE
+    return cluster.levels().levelOf(other).isPresent()
         ? cluster.overview().ask(other, OverviewRequest.USAGE, deadlineNanos)
         : CompletableFuture.completedFuture(Optional.empty());
   }

@@ -22,7 +22,6 @@ import dev.kvorum.kvnode.http.common.HttpOptions;
 import dev.kvorum.kvnode.http.common.HttpSecurity;
 import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.connection.ClientSession;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.UserCommand;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
@@ -395,14 +394,14 @@ class AuthenticationTest {
   }
 
   @Test
-  void belowTheFeatureLevelOfUsersEnforcedLetsNoClientIn() throws IOException {
-    try (var old =
+  void withoutAnyUserEnforcedLetsNoClientIn() throws IOException {
+    try (var fresh =
         new TestServers(
             HttpOptions.onAnyPort()
                 .with(new HttpSecurity(Optional.empty(), AccessMode.ENFORCED)))) {
-      assertEquals(FeatureLevel.FIRST, old.cluster.state().level());
-      assertEquals(401, old.client(PUT).status());
-      assertEquals(401, old.client(PUT + ClosedServers.bearer(token)).status());
+
+      assertEquals(401, fresh.client(PUT).status());
+      assertEquals(401, fresh.client(PUT + ClosedServers.bearer(token)).status());
     }
   }
 

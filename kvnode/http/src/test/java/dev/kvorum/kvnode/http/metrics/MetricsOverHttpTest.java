@@ -10,12 +10,9 @@ import dev.kvorum.kvnode.control.ObservedCluster.ShardSummary;
 import dev.kvorum.kvnode.http.FakeCluster;
 import dev.kvorum.kvnode.http.RawConnection;
 import dev.kvorum.kvnode.http.TestServers;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
-import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.Placement;
-import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.shard.route.TransactionStats;
 import dev.kvorum.kvnode.shard.route.TransactionStats.OldestLock;
 import java.io.IOException;
@@ -90,7 +87,7 @@ class MetricsOverHttpTest {
     assertSample("jvm_threads_current");
     assertSample("kvorum_operations_running{kind=\"reshard\",} 0.0");
     assertSample("kvorum_detours_total 12.0");
-    assertSample("kvorum_feature_level 1.0");
+    assertSample("kvorum_feature_level 7.0");
     assertSample("kvorum_detours_failed_total 3.0");
     assertSample("kvorum_moved_bytes_total 4096.0");
   }
@@ -131,8 +128,7 @@ class MetricsOverHttpTest {
   @Test
   void theCoordinatorHasTheUseAndTheQuotaOfAKeyspace() throws IOException {
     FakeCluster cluster = servers.cluster;
-    List<Long> nodes = cluster.state().nodes().stream().map(NodeInfo::id).toList();
-    cluster.change(new RaiseLevel(FeatureLevel.NEWEST, nodes));
+
     cluster.change(new KeyspaceCommand.SetQuota(Keyspace.FIRST, 5_000));
     assertEquals(List.of(), quotaSamples());
 

@@ -99,8 +99,7 @@ final class ReportedCluster {
   }
 
   private OverviewNode node(Report report) {
-    boolean answers =
-        report.state != OverviewNode.State.SILENT && report.state != OverviewNode.State.OLD;
+    boolean answers = report.state != OverviewNode.State.SILENT;
     return new OverviewNode(
         state.node(report.id).orElseThrow(),
         "node" + report.id,

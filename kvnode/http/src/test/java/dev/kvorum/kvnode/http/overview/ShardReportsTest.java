@@ -54,14 +54,6 @@ class ShardReportsTest {
   }
 
   @Test
-  void anOldNodeLeadsAndFollowsLikeAnyOther() {
-    cluster.node(1).state = State.OLD;
-    cluster.node(3).state = State.OLD;
-    assertEquals(Optional.of(1L), leader());
-    assertEquals(1, shard().spareVoters());
-  }
-
-  @Test
   void aReplicaThatHasItsEntriesButDoesNotApplyThemLags() {
     cluster
         .node(3)
@@ -81,8 +73,7 @@ class ShardReportsTest {
     List<Health> healths = new ArrayList<>();
     for (OverviewNode node : cluster.overview().nodes()) {
       nodes.put(node.id(), node);
-      healths.add(
-          new ShardReports(shard().descriptor(), true, nodes, Optional.empty()).merge().health());
+      healths.add(new ShardReports(shard().descriptor(), true, nodes).merge().health());
     }
     assertEquals(List.of(Health.UNAVAILABLE, Health.AT_RISK, Health.OK), healths);
   }

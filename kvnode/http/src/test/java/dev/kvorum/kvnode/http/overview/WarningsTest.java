@@ -13,14 +13,12 @@ import dev.kvorum.kvnode.health.TimeStatus.OwnDate;
 import dev.kvorum.kvnode.health.TimeStatus.ShardOutage;
 import dev.kvorum.kvnode.http.metrics.LoadSample;
 import dev.kvorum.kvnode.http.overview.OverviewNode.State;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ComparisonCommand;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceStep;
 import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.meta.NodeHealth;
-import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.status.ComparisonSummary;
@@ -48,8 +46,7 @@ class WarningsTest {
   private Deployment deployment = new Deployment.Kubernetes("shop", "demo");
 
   @Test
-  void aSoundClusterHasNoneAlsoWithAnOldNode() {
-    cluster.node(3).state = State.OLD;
+  void aSoundClusterHasNone() {
     assertEquals(List.of(), lines());
     assertEquals(
         "All 3 nodes answer, and all 2 shards have a replica to spare.", warnings().allIsWell());
@@ -170,8 +167,7 @@ class WarningsTest {
 
   @Test
   void eachUndecidedOutageThatALeaderReportsHasOneWarning() throws IOException {
-    cluster.state =
-        new RaiseLevel(FeatureLevel.NEWEST, List.of(1L, 2L, 3L)).applyUnversioned(cluster.state);
+
     var date = new OwnDate(0, 0, false, false);
     var first = new ShardOutage(1, 0, 59 * DAY, false, 0);
     cluster.node(2).time = time(date, first);

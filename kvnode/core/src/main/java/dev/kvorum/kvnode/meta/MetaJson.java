@@ -1,11 +1,13 @@
 package dev.kvorum.kvnode.meta;
 
 import com.fasterxml.jackson.annotation.JacksonInject;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.InjectableValues;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
@@ -41,7 +43,7 @@ public final class MetaJson {
           .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
           .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
           .addMixIn(User.class, UserMembers.class)
-          .annotationIntrospector(new DefaultsOfParameters())
+          .annotationIntrospector(new DefaultMembers())
           .injectableValues(
               new InjectableValues.Std()
                   .addValue(FIRST_LEVEL, FeatureLevel.FIRST)
@@ -83,13 +85,21 @@ public final class MetaJson {
     }
   }
 
-  /**
-   * Takes defaults for constructors' parameters only. A record's field has the same annotation, and
-   * two fields of one type would be refused.
-   */
-  private static final class DefaultsOfParameters extends JacksonAnnotationIntrospector {
+  /** Gives {@link OmittedIfDefault} its effect. */
+  private static final class DefaultMembers extends JacksonAnnotationIntrospector {
     private static final long serialVersionUID = 1;
 
+    @Override
+    public JsonInclude.Value findPropertyInclusion(Annotated member) {
+      return member.hasAnnotation(OmittedIfDefault.class)
+          ? JsonInclude.Value.empty().withValueFilter(IsDefault.class)
+          : super.findPropertyInclusion(member);
+    }
+
+    /**
+     * Takes defaults for constructors' parameters only. A record's field has the same annotation,
+     * and two fields of one type would be refused.
+     */
     @Override
     public JacksonInject.@Nullable Value findInjectableValue(AnnotatedMember member) {
       return member instanceof AnnotatedParameter ? super.findInjectableValue(member) : null;

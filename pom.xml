@@ -34,7 +34,7 @@
     <maven.compiler.debuglevel>lines,source</maven.compiler.debuglevel>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <helidon.version>4.5.5</helidon.version>
+    <helidon.version>4.5.8</helidon.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <lmdbjava.version>0.10.0</lmdbjava.version>
     <leveldb.version>1.2</leveldb.version>
@@ -107,10 +107,10 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <!-- Maven can't fetch this artifact in the version of the others. -->
-        <groupId>io.helidon.logging</groupId>
-        <artifactId>helidon-logging-jul</artifactId>
-        <version>4.5.8</version>
+        <!-- Maven can't fetch the parent POM of this artifact in the version of the others. -->
+        <groupId>io.helidon.common.concurrency</groupId>
+        <artifactId>helidon-common-concurrency-limits</artifactId>
+        <version>4.5.5</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>

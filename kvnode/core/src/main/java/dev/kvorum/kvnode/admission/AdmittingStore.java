@@ -190,11 +190,6 @@ public final class AdmittingStore implements KeyValueStore {
   }
 
   @Override
-  public OptionalLong readGroupOf(String keyspace, byte[] key) {
-    return stores.known(keyspace).readGroupOf(keyspace, key);
-  }
-
-  @Override
   public Optional<KeyspaceLayout> layout(String keyspace) {
     return stores.raft().layout(keyspace);
   }

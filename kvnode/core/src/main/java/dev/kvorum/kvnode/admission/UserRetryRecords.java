@@ -7,7 +7,6 @@ import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.heap.TenantLedger;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RecordLookup;
@@ -83,7 +82,6 @@ final class UserRetryRecords implements WriteStage {
   @Override
   public boolean counts(Write write) {
     return write.command().requestId().isPresent()
-        && map.allows(FeatureLevel.RECORD_LOOKUPS)
         && map.state().filter(state -> state.access().users().size() > 1).isPresent()
         && !Requester.current().tenant().user().equals(Principal.ANONYMOUS.name());
   }

@@ -21,7 +21,7 @@ public interface BackupControl {
    */
   Cut cut(List<String> keyspaces);
 
-  /** As {@link #cut}, and it also lists leaderless keyspaces if the feature level allows it. */
+  /** As {@link #cut}, and it also lists leaderless keyspaces. */
   Cut cutWithLeaderless(List<String> keyspaces);
 
   /** As {@link #cut}, of keyspaces whose history keeps renewals, and beside the cut of a backup. */

@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.engine.ByteProgress;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.PartitionKey;
@@ -78,11 +77,7 @@ public final class BackupCoordinator implements BackupControl {
 
   @Override
   public Cut cutForIncrement(List<String> keyspaces) {
-    if (!node.map().allows(FeatureLevel.FULL_HISTORIES)) {
-      throw new CutRefusedException(
-          CutRefusedException.Reason.LEVEL_TOO_LOW,
-          "increments need the upgrade to be finished: 'kv upgrade' shows what is missing");
-    }
+
     return cut(keyspaces, KeyspaceSelection.Modes.INCREMENTAL);
   }
 

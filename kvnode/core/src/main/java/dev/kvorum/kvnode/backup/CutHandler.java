@@ -212,7 +212,7 @@ public final class CutHandler implements RequestHandler {
     }
     var selection = new ShardView.Selection(state.range(), hold.atMillis() - held.stampMillis());
     CutShard shard = CutShard.of(view, host.self(), new LogPosition(view.index(), held.term()));
-    if (state.settings().keeps(HistoryKeeps.RENEWALS)) { // then all nodes know the longer reply
+    if (state.settings().keeps(HistoryKeeps.RENEWALS)) {
       shard = shard.withWallAhead(selection.wallAheadMillis());
     }
     return views.add(node, hold, new ShardViewPager(view, selection))

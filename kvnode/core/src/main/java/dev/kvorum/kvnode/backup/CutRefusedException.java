@@ -13,8 +13,6 @@ public final class CutRefusedException extends RuntimeException {
     /** An increment needs a history with renewals. */
     NO_RENEWALS,
 
-    /** The feature level allows no increment, or no backup of a leaderless keyspace. */
-    LEVEL_TOO_LOW,
     /** Another cut of one of the keyspaces is being read. */
     IN_USE,
     /** Some shard has no leader, or leaders or shards have changed meanwhile. */

@@ -15,7 +15,7 @@ import java.util.List;
 
 /**
  * Requests between nodes that concern a cut; each gets a {@link CutReply}. As bytes, little-endian:
- * u8 kind, then u64 for each number. Nodes of release 0.1.0 end the connection, so they get none.
+ * u8 kind, then u64 for each number.
  */
 public sealed interface CutRequest {
   /** Asks whether a node leads a shard, as a round proves. It wakes a quiescent group. */

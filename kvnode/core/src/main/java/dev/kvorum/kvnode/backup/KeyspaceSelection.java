@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.backup;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.Keyspace;
@@ -48,8 +47,8 @@ public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut)
   /** A drop may wait for ever for a shard without a majority, and must not block backups. */
   private static Optional<String> reasonToLeaveOut(
       Keyspace keyspace, ClusterState state, Modes modes) {
-    boolean takesLeaderless = modes == Modes.ALL && allowsLeaderless(state);
-    if (keyspace.isLeaderless() && !takesLeaderless) {
+
+    if (keyspace.isLeaderless() && modes != Modes.ALL) {
       return Optional.of("leaderless");
     }
     if (keyspace.settings().closed() && state.successor(keyspace.name()).isEmpty()) {
@@ -63,10 +62,6 @@ public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut)
 
   private static boolean lacksRenewals(Keyspace keyspace, Modes modes) {
     return modes == Modes.INCREMENTAL && !keyspace.settings().keeps(HistoryKeeps.RENEWALS);
-  }
-
-  private static boolean allowsLeaderless(ClusterState state) {
-    return state.level() >= FeatureLevel.LEADERLESS_BACKUPS;
   }
 
   /**
@@ -103,15 +98,10 @@ public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut)
     if (keyspace.isLeaderless() && modes == Modes.RAFT) {
       throw new CutRefusedException(
           CutRefusedException.Reason.LEADERLESS,
-          "keyspace %s is leaderless: back it up with kv %s or a later one, or use 'kv export'"
-              .formatted(name, FeatureLevel.release(FeatureLevel.LEADERLESS_BACKUPS)));
-    }
-    if (keyspace.isLeaderless() && !allowsLeaderless(state)) {
-      throw new CutRefusedException(
-          CutRefusedException.Reason.LEVEL_TOO_LOW,
-          "keyspace %s is leaderless, and its backup needs the upgrade to be finished: 'kv upgrade' shows what is missing"
+          "keyspace %s is leaderless: a cut has it only if its request says \"leaderless\": true"
               .formatted(name));
     }
+
     boolean isById = !keyspace.name().equals(name);
     if (state.isFounding(keyspace.name()) || keyspace.settings().loading() && !isById) {
       throw new CutRefusedException(

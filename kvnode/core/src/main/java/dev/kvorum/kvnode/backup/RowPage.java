@@ -16,7 +16,7 @@ public record RowPage(List<BackupRow> rows, RowChecksum sum, boolean more) {
   /** The most that a request may ask for; a page with one large row is a little larger. */
   public static final int BYTES_MAX = 1 << 20;
 
-  /** Comes with the rows of a restore: its bytes done and all, as 5/20. Older nodes ignore it. */
+  /** Comes with the rows of a restore: its bytes done and all, as 5/20. */
   public static final String PROGRESS_HEADER = "Kvorum-Progress";
 
   private static final byte FORMAT = 1;

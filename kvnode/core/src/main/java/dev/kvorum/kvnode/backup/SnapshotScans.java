@@ -5,7 +5,6 @@ import dev.kvorum.kvnode.fair.PoolSize;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.TenantLedger;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
@@ -184,12 +183,11 @@ public final class SnapshotScans {
       FairPool.Turn pause = pauses.enqueue(Requester.current(), 1);
       try {
         while (pause.await(deadlineNanos)) {
-          Optional<Outcome.Refusal> refusal =
-              router.refusalOfLevel(FeatureLevel.CROSS_SHARD_TRANSACTIONS);
-          if (refusal.isPresent() || node.map().shardsOf(keyspace).isEmpty()) {
-            return refusal.or(() -> Optional.of(router.notFound(keyspace)));
+          if (node.map().shardsOf(keyspace).isEmpty()) {
+            return Optional.of(router.notFound(keyspace));
           }
-          refusal = CompletableFuture.supplyAsync(() -> tryCut(place), threads.cuts()).join();
+          Optional<Outcome.Refusal> refusal =
+              CompletableFuture.supplyAsync(() -> tryCut(place), threads.cuts()).join();
           long wait = random.nextLong(PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
           if (refusal.isEmpty() || deadlineNanos - node.clock().nanos() < wait) {
             return refusal;

@@ -74,7 +74,7 @@ public final class ComparisonCoordinator {
   }
 
   private boolean mayCompare() {
-    return !stopping && meta.leads() && ComparisonRequest.isAllowed(node.map());
+    return !stopping && meta.leads();
   }
 
   private void compareAll() {

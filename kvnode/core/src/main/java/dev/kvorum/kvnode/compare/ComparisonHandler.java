@@ -4,7 +4,6 @@ import dev.kvorum.kvnode.compare.ComparisonRequest.Propose;
 import dev.kvorum.kvnode.compare.ComparisonRequest.ReadPage;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.View;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.shard.machine.ShardCommand;
@@ -55,8 +54,7 @@ public final class ComparisonHandler implements RequestHandler {
             new ShardCommand.Compare(),
             host.clock().nanos() + WAIT_NANOS,
             end -> reply.accept(replyTo(end)));
-    Optional<RaftReplica> replica =
-        host.local().replicaOfShard(shard).filter(_ -> ComparisonRequest.isAllowed(host.map()));
+    Optional<RaftReplica> replica = host.local().replicaOfShard(shard);
     if (replica.isEmpty() || !replica.get().offer(write)) {
       reply.accept(NO_LEADER);
     }
@@ -95,9 +93,8 @@ public final class ComparisonHandler implements RequestHandler {
           System.Logger.Level.WARNING,
           "replica " + request.replica() + ": a comparison can't read it",
           e);
-      // From the level of repairs on, the node reports a damaged engine itself.
-      return e instanceof EngineException failed
-              && (!failed.isDamage() || host.map().allows(FeatureLevel.REPAIRS))
+      // The node reports a damaged engine itself.
+      return e instanceof EngineException
           ? new ComparisonReply.Failed()
           : new ComparisonReply.Unreadable();
     }

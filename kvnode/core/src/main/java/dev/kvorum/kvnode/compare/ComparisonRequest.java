@@ -1,7 +1,5 @@
 package dev.kvorum.kvnode.compare;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.peer.PeerRequestKind;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import java.nio.BufferUnderflowException;
@@ -25,11 +23,6 @@ sealed interface ComparisonRequest {
    */
   record ReadPage(long replica, long index, byte[] from, int pairsMax, boolean listed)
       implements ComparisonRequest {}
-
-  /** A node of 0.2.0 would halt at the entry. */
-  static boolean isAllowed(ClusterMap map) {
-    return map.allows(FeatureLevel.COMPARISONS);
-  }
 
   default byte[] encode() {
     var out = new WireBuffer();

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.health;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeHealth;
@@ -148,7 +147,6 @@ public final class HealthMonitor {
   private boolean isCutOff(long node, List<Long> reached, long now) {
     boolean isBroken =
         !reached.contains(node)
-            && map.allows(FeatureLevel.HEALTH)
             && (sources.isHeard().test(node)
                 || reached.stream().anyMatch(third -> known.of(third).reached().contains(node)));
     return cutOff

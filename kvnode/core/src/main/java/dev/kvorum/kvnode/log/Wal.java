@@ -178,9 +178,8 @@ public final class Wal implements Closeable {
   }
 
   /**
-   * Replaces the tombstones below the end of a range by one record, which needs {@link
-   * FeatureLevel#RANGE_TOMBSTONES}. No id loses its tombstone by that. A range that ends before the
-   * last one is ignored.
+   * Replaces the tombstones below the end of a range by one record. No id loses its tombstone by
+   * that. A range that ends before the last one is ignored.
    *
    * @param range must spare each replica that has a log here, or may still get one
    * @param done called as in {@link WalAppend}

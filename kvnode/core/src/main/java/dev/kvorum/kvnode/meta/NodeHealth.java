@@ -51,9 +51,7 @@ public record NodeHealth(
     REQUESTED,
     TURNED_OFF,
     /** The disk has needed too many repairs lately. */
-    TOO_OFTEN,
-    /** The cluster doesn't use feature level 4 yet. */
-    UPGRADE_UNFINISHED
+    TOO_OFTEN
   }
 
   /**

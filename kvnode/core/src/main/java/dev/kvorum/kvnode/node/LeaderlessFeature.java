@@ -27,7 +27,6 @@ final class LeaderlessFeature implements NodeFeature {
     var host =
         new ReplicaService.Host(
             node.local(),
-            node.map(),
             node.clock(),
             node.log()::hasRoom,
             node.platform().readLimit(),

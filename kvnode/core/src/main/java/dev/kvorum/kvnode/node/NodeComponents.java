@@ -112,7 +112,7 @@ public final class NodeComponents {
             platform.disk(),
             node.clock(),
             node.dateCheck()::state,
-            () -> node.map().allows(FeatureLevel.DATED_VERSIONS));
+            () -> node.map().allows(FeatureLevel.OLDEST));
     var comparisons = ComparisonFeature.of(node);
     disk = new DiskFeature(node, membership);
     hosting = new HostingFeature(node, disk, comparisons.view());

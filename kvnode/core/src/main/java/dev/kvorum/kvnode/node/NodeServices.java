@@ -82,7 +82,7 @@ record NodeServices(
         log,
         context,
         clock,
-        new DateCheck(context, peers::level),
+        new DateCheck(context, other -> peers.level(other).isPresent()),
         new ReturnCheck(context, platform.requestThreads()),
         peers,
         dispatcher,

@@ -40,7 +40,9 @@ public record NodeWal(Wal wal, Optional<String> damage) {
     } catch (WalDamagedException e) {
       boolean othersCanHelp =
           membership.cluster().filter(cluster -> cluster.nodes().size() > 1).isPresent();
-      if (e.damage().isEmpty() || repairs.judge(othersCanHelp) != NodeHealth.Repair.AUTOMATIC) {
+      if (e.damage().isEmpty()
+          || !othersCanHelp
+          || repairs.judge() != NodeHealth.Repair.AUTOMATIC) {
         throw e;
       }
       LOG.log(

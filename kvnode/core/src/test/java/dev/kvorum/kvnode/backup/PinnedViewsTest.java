@@ -81,12 +81,10 @@ class PinnedViewsTest {
     assertEquals(Optional.empty(), views.find(100, 1));
   }
 
-  /** The node that makes the cut may have a map of an older level. */
   @Test
   void aViewWithPreparedWritesGivesNoPageUntilItIsToldTheCommits() {
     var attempt = new AttemptId(1, 2, 3, 4, 1);
-    log.apply(
-        new TransactionStep.Prepare(attempt, List.of(ScriptedLog.put("a", "v")), 0, true, true));
+    log.apply(new TransactionStep.Prepare(attempt, List.of(ScriptedLog.put("a", "v")), 0, true));
 
     try (ShardViewPager pages = pages()) {
       assertEquals(Optional.empty(), pages.read(0, 1));

@@ -109,15 +109,6 @@ class AtomicBatchesTest {
   }
 
   @Test
-  void beforeTheUpgradeIsFinishedTheLineInAnotherPartitionIsNamed() throws IOException {
-    SERVERS.store.writes = Optional.of(Outcome.FeatureNotEnabled::new);
-    Response refused = batch("", TWO_PARTITIONS);
-    assertEquals(400, refused.status(), refused::text);
-    assertTrue(refused.text().contains(":several-partitions\""), refused::text);
-    assertTrue(refused.text().contains("Line 3: "), refused::text);
-  }
-
-  @Test
   void aKeyThatStaysLockedIsARefusal() throws IOException {
     SERVERS.store.writes = Optional.of(Outcome.Locked::new);
     Response refused = batch("", TWO_PARTITIONS);

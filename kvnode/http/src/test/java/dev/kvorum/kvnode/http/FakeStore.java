@@ -282,11 +282,6 @@ public final class FakeStore implements KeyValueStore {
         : new Outcome.Found(row.value(), row.version(), row.ttlMillis(), age);
   }
 
-  @Override
-  public OptionalLong readGroupOf(String keyspace, byte[] key) {
-    return groupOf(keyspace, key);
-  }
-
   /** Ignores the limit of bytes, which the caller must not rely on for its memory. */
   @Override
   public List<Outcome.OfRead> readGroup(String keyspace, ReadGroup group, long deadlineNanos) {

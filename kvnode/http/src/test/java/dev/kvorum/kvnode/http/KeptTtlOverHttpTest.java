@@ -60,7 +60,7 @@ class KeptTtlOverHttpTest {
         """);
 
     assertEquals(
-        List.of(FeatureLevel.WRITE_GROUPS, FeatureLevel.KEPT_TTLS),
+        List.of(FeatureLevel.OLDEST, FeatureLevel.KEPT_TTLS),
         servers.store.groups.stream().map(WriteGroup::featureLevel).sorted().toList());
   }
 

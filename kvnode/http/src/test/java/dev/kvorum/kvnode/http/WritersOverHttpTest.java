@@ -47,7 +47,7 @@ class WritersOverHttpTest {
 
   @BeforeEach
   void reset() {
-    SERVERS.cluster.change(SERVERS.cluster.levels.command(SERVERS.cluster.state()));
+
     STORE.rows.clear();
     STORE.groups.clear();
     STORE.lastCommand = null;
@@ -138,12 +138,6 @@ class WritersOverHttpTest {
   void whereWritersAreNotTakenTheWholeBatchIsRefused() throws IOException {
     STORE.isLeaderless = true;
     assertRefused(400, "needs-raft", batch(PUT));
-    try (var old = new TestServers()) {
-      String put = PUT.replace('\'', '"');
-      assertEquals(501, old.client("POST /kv/default?" + WRITER, put).status());
-      assertNull(old.store.lastCommand);
-      assertEquals(200, old.client("POST /kv/default", put).status());
-    }
   }
 
   @Test

@@ -44,13 +44,7 @@ public final class RepairPolicy {
     }
   }
 
-  /**
-   * @param isUnderstood whether the cluster uses the feature level of repairs
-   */
-  public synchronized Repair judge(boolean isUnderstood) {
-    if (!isUnderstood) {
-      return Repair.UPGRADE_UNFINISHED;
-    }
+  public synchronized Repair judge() {
     if (!options.isAutomatic()) {
       return Repair.TURNED_OFF;
     }

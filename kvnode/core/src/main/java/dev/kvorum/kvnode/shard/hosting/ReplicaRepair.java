@@ -5,7 +5,6 @@ import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.View;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.NodeHealth.DamagedReplica;
 import dev.kvorum.kvnode.meta.NodeHealth.Repair;
@@ -39,6 +38,9 @@ final class ReplicaRepair {
   private static final System.Logger LOG = System.getLogger(ReplicaRepair.class.getName());
   private static final int CAUSE_CHARS_MAX = 300;
 
+  /** A disk whose map has a lower feature level may be from 0.5.0, which records no dependency. */
+  private static final int LEVEL_OF_RECORDS = 6;
+
   private final long self;
   private final ReplicaContext context;
   private final RepairPolicy policy;
@@ -51,6 +53,9 @@ final class ReplicaRepair {
 
   /** Why a store has failed while a replica was opened; the next review closes it. */
   private Optional<String> storeFailure = Optional.empty();
+
+  /** Whether this run of the node has begun with a map below {@link #LEVEL_OF_RECORDS}. */
+  private volatile boolean mayLackRecords;
 
   private volatile List<Long> rebuiltFor = List.of();
   private volatile List<DamagedReplica> published = List.of();
@@ -68,6 +73,14 @@ final class ReplicaRepair {
     this.context = context;
     this.policy = policy;
     this.storage = storage;
+    context.map().addListener(this::noteLevel);
+    context.map().state().ifPresent(this::noteLevel);
+  }
+
+  private void noteLevel(ClusterState state) {
+    if (state.level() < LEVEL_OF_RECORDS) {
+      mayLackRecords = true;
+    }
   }
 
   /** Thread-safe. */
@@ -102,7 +115,7 @@ final class ReplicaRepair {
           EngineException.Reason.CLOSED, "the damage of another replica has stopped the store");
     }
     if (!replicas.phase(replica).startsFromLog()) {
-      if (failure.isEmpty() && judge() == Repair.AUTOMATIC) {
+      if (failure.isEmpty() && policy.judge() == Repair.AUTOMATIC) {
         storage.deleteDamagedEngine(state, shard, replica);
       }
       throw damage;
@@ -219,8 +232,7 @@ final class ReplicaRepair {
     boolean isChildUnopened =
         !parent.isWithoutState() && dependencies.hasUnrecordedChild(parent.id());
     return dependencies.isNeededAsParent(parent.id()) && !isChildUnopened
-        || !context.map().allows(FeatureLevel.DEPENDENCIES)
-            && mayHaveUnreadChild(state, shard, parent);
+        || mayLackRecords && mayHaveUnreadChild(state, shard, parent);
   }
 
   /**
@@ -369,11 +381,7 @@ final class ReplicaRepair {
   }
 
   private Repair judge(long id) {
-    return joinsRepair(id) ? Repair.AUTOMATIC : judge();
-  }
-
-  private Repair judge() {
-    return policy.judge(context.map().allows(FeatureLevel.REPAIRS));
+    return joinsRepair(id) ? Repair.AUTOMATIC : policy.judge();
   }
 
   private void publish() {

@@ -32,7 +32,8 @@ final class TombstoneMerger {
       return;
     }
     nextNanos = now + PAUSE_NANOS;
-    if (context.map().allows(FeatureLevel.RANGE_TOMBSTONES)
+    // A node that waits below the floor leaves its log as its old release can read it.
+    if (context.map().allows(FeatureLevel.OLDEST)
         && context.wal().hasTombstonesToMerge(newestMap().next().replica())) {
       isUnderWay = true;
       context.background().execute(this::merge);

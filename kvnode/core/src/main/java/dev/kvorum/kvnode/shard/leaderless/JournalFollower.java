@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.engine.EngineException;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RegisterReader;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -41,9 +40,8 @@ public final class JournalFollower implements Runnable {
       context.node().map().state().ifPresent(clocks::askDueNodes);
       Collection<RaftReplica> replicas = context.node().local().leaderlessReplicas();
       catchUps.keySet().retainAll(replicas.stream().map(RaftReplica::id).toList());
-      if (context.node().map().allows(FeatureLevel.JOURNALS)) {
-        replicas.forEach(each -> context.shardOf(each).ifPresent(shard -> follow(each, shard)));
-      }
+
+      replicas.forEach(each -> context.shardOf(each).ifPresent(shard -> follow(each, shard)));
       context.node().clock().parkNanos(this, TICK_NANOS);
     }
   }

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
@@ -14,7 +13,6 @@ import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
-import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
@@ -82,10 +80,7 @@ public final class LeaderlessStore implements KeyValueStore {
     if (needsRaft(command)) {
       return Optional.of(new Outcome.NeedsRaft(keyspace));
     }
-    if (!map.allows(FeatureLevel.LEADERLESS)) {
-      // The cluster uses it, so this node will soon be prepared.
-      return Optional.of(new Outcome.Busy(Limit.FEATURE_LEVEL));
-    }
+
     return command instanceof Command.Put && map.isFull(keyspace)
         ? Optional.of(new Outcome.QuotaExceeded())
         : Optional.empty();
@@ -115,10 +110,7 @@ public final class LeaderlessStore implements KeyValueStore {
 
   /** Stores rows of a backup in a loading shard, which must own all of them. */
   public Outcome.OfWrite load(long shard, List<BackupRow> rows, long deadlineNanos) {
-    if (!map.allows(FeatureLevel.FILLS)) {
-      return new Outcome.Busy(
-          Limit.FEATURE_LEVEL); // the cluster uses it, so this node will soon be prepared
-    }
+
     return RequestRetry.of(
             router.retries(), () -> map.shard(shard).filter(found -> found.settings().loading()))
         .run(new QuorumLoad(context, rows), deadlineNanos);
@@ -143,9 +135,7 @@ public final class LeaderlessStore implements KeyValueStore {
 
   @Override
   public OptionalLong groupOf(String keyspace, byte[] key) {
-    return map.allows(FeatureLevel.LEADERLESS_GROUPS)
-        ? router.groupOf(keyspace, key)
-        : OptionalLong.empty();
+    return router.groupOf(keyspace, key);
   }
 
   @Override
@@ -154,10 +144,7 @@ public final class LeaderlessStore implements KeyValueStore {
     if (group.writer().isPresent()) {
       return Collections.nCopies(writes.size(), new Outcome.NeedsRaft(keyspace));
     }
-    // A restore may have replaced a raft keyspace since the writes were grouped.
-    if (!map.allows(FeatureLevel.LEADERLESS_GROUPS)) {
-      return writes.stream().map(each -> write(keyspace, each, deadlineNanos)).toList();
-    }
+
     List<Optional<Outcome.OfWrite>> refusals =
         writes.stream().map(each -> refusal(keyspace, each)).toList();
     List<Command.Write> accepted =
@@ -181,11 +168,6 @@ public final class LeaderlessStore implements KeyValueStore {
                   deadlineNanos);
       case QUORUM -> readAtMajority(keyspace, ReadGroup.of(key), deadlineNanos).getFirst();
     };
-  }
-
-  @Override
-  public OptionalLong readGroupOf(String keyspace, byte[] key) {
-    return groupOf(keyspace, key);
   }
 
   /**

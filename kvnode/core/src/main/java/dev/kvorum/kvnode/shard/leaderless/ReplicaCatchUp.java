@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.JournalPosition;
@@ -67,8 +66,7 @@ final class ReplicaCatchUp {
    * of a new epoch: only that lets replicas change and deletions be forgotten (rules L7 to L9).
    */
   boolean suffices(ShardDescriptor shard) {
-    return absences.node().map().allows(FeatureLevel.JOURNALS)
-        && replica.machine().registers().orElseThrow().registerState().wholeEpoch() == shard.epoch()
+    return replica.machine().registers().orElseThrow().registerState().wholeEpoch() == shard.epoch()
         && gaps(shard).isEmpty();
   }
 

@@ -69,7 +69,10 @@ sealed interface ReplicaReply {
   byte ROWS = 3;
   byte SAME = 4;
   byte IN_EPOCH = 5;
+
+  /** Only read: a node sends it until it has learned that its cluster is at the floor. */
   byte BUSY = 6;
+
   byte DISK_FULL = 7;
   byte UNKNOWN = 8;
   byte MEMORY_FULL = 9;
@@ -108,7 +111,7 @@ sealed interface ReplicaReply {
       }
       case Gap(JournalPosition end) -> end.encode(begin(GAP)).done();
       case InEpoch(long epoch) -> begin(IN_EPOCH).u64(epoch).done();
-      case Busy(Limit limit) when limit == Limit.UNKNOWN -> begin(BUSY).done();
+
       case Busy(Limit limit) -> begin(BUSY_AT_LIMIT).u8(limit.number()).done();
       case DiskFull _ -> begin(DISK_FULL).done();
       case MemoryFull _ -> begin(MEMORY_FULL).done();

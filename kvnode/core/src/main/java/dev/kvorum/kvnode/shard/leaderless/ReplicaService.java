@@ -2,8 +2,6 @@ package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.leaderless.Version;
-import dev.kvorum.kvnode.log.FeatureLevel;
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.shard.machine.KeyJournal;
@@ -52,7 +50,6 @@ public final class ReplicaService implements RequestHandler {
    */
   public record Host(
       LocalShards local,
-      ClusterMap map,
       Clock clock,
       BooleanSupplier hasRoom,
       ReadLimit limit,
@@ -77,24 +74,16 @@ public final class ReplicaService implements RequestHandler {
       if (RegisterCommand.decode(store.command()) instanceof RegisterCommand.Write write) {
         write.rows().forEach(row -> versions.observe(Version.timeOf(row.value().version())));
       }
-      answer(request, answer -> reply.send(forSender(answer).encode()));
+      answer(request, answer -> reply.send(answer.encode()));
     } else {
       host.threads().execute(() -> reply(request, reply));
     }
   }
 
-  /** Replaces a reply that a node of an older version doesn't know. */
-  private ReplicaReply forSender(ReplicaReply reply) {
-    boolean isTooNew =
-        reply instanceof ReplicaReply.MemoryFull && !host.map().allows(FeatureLevel.BUDGETS)
-            || reply instanceof ReplicaReply.Busy && !host.map().allows(FeatureLevel.NAMED_LIMITS);
-    return isTooNew ? new ReplicaReply.Busy(Limit.UNKNOWN) : reply;
-  }
-
   /** Replies even if the engine fails: without a reply the sender waits for its deadline. */
   private void reply(ReplicaRequest request, Reply reply) {
     try {
-      answer(request, answer -> reply.send(forSender(answer).encode()));
+      answer(request, answer -> reply.send(answer.encode()));
     } catch (RuntimeException e) {
       reply.send(ReplicaReply.unavailable().encode());
       throw e;

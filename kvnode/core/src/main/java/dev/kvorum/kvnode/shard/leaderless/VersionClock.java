@@ -80,7 +80,8 @@ public final class VersionClock implements Runnable {
   private final Set<Thread> waiting = new LinkedHashSet<>();
 
   /**
-   * @param mayStoreMeeting whether the feature level allows the meeting date in the file
+   * @param mayStoreMeeting false below the floor of feature levels, where the release that has
+   *     written the file must still be able to read it
    */
   public VersionClock(
       Disk disk, Clock clock, Supplier<DateCheck.State> dateCheck, BooleanSupplier mayStoreMeeting)

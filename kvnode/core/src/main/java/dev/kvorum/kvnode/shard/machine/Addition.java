@@ -43,7 +43,7 @@ sealed interface Addition {
         : new Sum(sum);
   }
 
-  /** Other adds have the outcomes that nodes below its feature level know. */
+  /** Only an add with {@code ttlIfNone} tells the time that is left. */
   static OptionalLong timeLeft(Command.Add add, long deadlineMillis, long nowMillis) {
     return add.ttlIfNone() && deadlineMillis != StoredValue.NEVER
         ? OptionalLong.of(deadlineMillis - nowMillis)

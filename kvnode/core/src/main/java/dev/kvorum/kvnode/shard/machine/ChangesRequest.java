@@ -24,7 +24,7 @@ public record ChangesRequest(
     int bytesMax) {
   /**
    * The {@code bytesMax} of a reader without room for a large value. It gets {@code Busy} instead
-   * of a page of more than twice this size; nodes of 0.2.0 send the page.
+   * of a page of more than twice this size.
    */
   public static final int SMALL_PAGE_BYTES = 4 << 10;
 

@@ -35,7 +35,10 @@ public final class CommandCodec {
   static final byte DELETE = 2;
   static final byte PUT_WITH_TTL = 3;
   static final byte TOUCH = 4;
+
+  /** Only read, in logs from before 0.6.0. It may end with u64 milliseconds to catch up with. */
   private static final byte EXPIRE = 5;
+
   private static final byte TRANSACTION = 6;
   private static final byte LOAD = 7;
   private static final byte GROUP = 8;
@@ -95,11 +98,6 @@ public final class CommandCodec {
     return out.array();
   }
 
-  /** Encodes a {@link LogCommand.Expire}: the fields of a write without a key, and u32 rowsMax. */
-  public static byte[] expire(int rowsMax) {
-    return withoutKey(EXPIRE, rowsMax);
-  }
-
   private static byte[] withoutKey(byte operation, int rows) {
     return ByteBuffer.allocate(EXPIRE_BYTES)
         .order(ByteOrder.LITTLE_ENDIAN)
@@ -110,7 +108,7 @@ public final class CommandCodec {
         .array();
   }
 
-  /** As {@link #expire}, but the command also cleans up. */
+  /** Encodes a {@link LogCommand.Expire}: the fields of a write without a key, and u32 rowsMax. */
   public static byte[] cleanUp(int rowsMax) {
     return withoutKey(CLEAN_UP, rowsMax);
   }
@@ -149,16 +147,6 @@ public final class CommandCodec {
     return !isProposal(encoded) || StepCodec.isStep(encoded)
         ? Optional.empty()
         : RequestIdCodec.decodeForwardId(littleEndian(encoded).position(REQUEST_ID_AT));
-  }
-
-  /** A command that only logs the shard's time. A shard without deadlines jumps to a later one. */
-  public static byte[] catchUp(long millis) {
-    byte[] expiresNothing = expire(0);
-    return ByteBuffer.allocate(expiresNothing.length + Long.BYTES)
-        .order(ByteOrder.LITTLE_ENDIAN)
-        .put(expiresNothing)
-        .putLong(millis)
-        .array();
   }
 
   /** Encodes a {@link LogCommand.Load}: u8 version, i64 stamp, u8 7, rows. */

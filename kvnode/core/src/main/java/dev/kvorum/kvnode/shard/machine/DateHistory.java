@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a shard remembers of the dates in its log, from feature level 7 on.
+ * What a shard remembers of the dates in its log.
  *
  * @param counted the latest outages that have counted against deadlines, the oldest first
  */

@@ -2,25 +2,19 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.KeyValue;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ShardSettings;
 import java.util.List;
 
 /**
  * The command that stores rows of a survivor in the engine of a successor (safety rule D7). It
  * counts only as the very next page, so a repeated or late copy changes nothing. Little-endian: the
- * fields of {@link CommandCodec#expire} with the number of rows, the key, the progress, the rows.
+ * fields of {@link CommandCodec#cleanUp} with the number of rows, the key, the progress, the rows.
  *
  * @param fromKey the survivor's engine key at which it begins
  * @param after the progress of the shard with this page
  */
 public record FillPage(byte[] fromKey, FillPosition after, List<KeyValue> rows)
     implements LogCommand.Stamped {
-
-  @Override
-  public int featureLevel() {
-    return FeatureLevel.SURVIVORS;
-  }
 
   public byte[] encode() {
     var out = new WireBuffer().raw(CommandCodec.fillHeader(rows.size()));

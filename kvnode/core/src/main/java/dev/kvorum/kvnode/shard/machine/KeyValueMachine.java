@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
@@ -150,7 +151,9 @@ public final class KeyValueMachine implements StateMachine {
     if (decoded instanceof LogCommand.Expire) {
       throw new IllegalArgumentException("a removal of expired keys, which only a leader proposes");
     }
-    return decoded.featureLevel();
+    return decoded instanceof LogCommand.Proposed
+        ? CommandCodec.decodeKeys(command).featureLevel()
+        : FeatureLevel.OLDEST;
   }
 
   /** The mark of a command that a follower's node has forwarded. */
@@ -501,12 +504,12 @@ public final class KeyValueMachine implements StateMachine {
    * Takes over everything but the values. All replicas read the same from their donors, as a frozen
    * shard's state doesn't change.
    *
-   * <p>From feature level 6 on, this shard keeps its time, and the result is what must be added to
-   * the donor's times (safety rule A26). Loading shards have dates as deadlines, which stay.
+   * <p>This shard keeps its time, and the result is what must be added to the donor's times (safety
+   * rule A26). Loading shards have dates as deadlines, which stay.
    *
-   * <p>Below that level, meta compares the times of both shards only if the donor has deadlines.
-   * Otherwise this one keeps its time if it has some, however late they were written (safety rule
-   * A9).
+   * <p>A merge in a log from before 0.6.0 shifts nothing, as no date is logged before it. Meta had
+   * compared the times of both shards if the donor has deadlines. Otherwise this shard keeps its
+   * time if it has deadlines, however late they were written (safety rule A9).
    */
   private long takeOver(KeyValueMachine donor, Batch batch) {
     OptionalLong shift =

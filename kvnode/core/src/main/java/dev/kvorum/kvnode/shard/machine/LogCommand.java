@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.raft.Entry;
 import java.util.List;
 
@@ -21,49 +20,25 @@ public sealed interface LogCommand permits LogCommand.OfRaft, ShardCommand, LogC
 
   /** A command that has its leader's time, in the format of {@link CommandCodec}. */
   sealed interface Stamped extends LogCommand
-      permits Proposed, Expire, Load, TimeCommand, FillPage {
-
-    /** The feature level from which on all nodes know it. */
-    int featureLevel();
-  }
+      permits Proposed, Expire, Load, TimeCommand, FillPage {}
 
   /**
    * A write of a client, or the step of a transaction. Only these share a batch with other
    * commands. It stays encoded until it is applied, so that its values are copied once.
    */
-  record Proposed(byte[] encoded) implements Stamped {
-
-    @Override
-    public int featureLevel() {
-      int level = CommandCodec.decodeKeys(encoded).featureLevel();
-      return CommandCodec.forwardIdOf(encoded).isPresent()
-          ? Math.max(level, FeatureLevel.FORWARD_IDS)
-          : level;
-    }
-  }
+  record Proposed(byte[] encoded) implements Stamped {}
 
   /**
    * Removes expired keys, and changes that are no longer to be kept.
    *
    * @param rowsMax of the expiry index
    * @param cleansUp whether it also drops expired records of requests, and takes a step of the
-   *     {@link ExpiryIndexUpgrade}
-   * @param catchUpMillis a time to which a shard without deadlines jumps first, if it is later
+   *     {@link ExpiryIndexUpgrade}. False only in a log from before 0.6.0
+   * @param catchUpMillis a time to which a shard without deadlines jumps first, if it is later.
+   *     Only such a log has one, before a merge
    */
-  record Expire(int rowsMax, boolean cleansUp, long catchUpMillis) implements Stamped {
-
-    @Override
-    public int featureLevel() {
-      return cleansUp ? FeatureLevel.CLEANUPS : FeatureLevel.TTL;
-    }
-  }
+  record Expire(int rowsMax, boolean cleansUp, long catchUpMillis) implements Stamped {}
 
   /** Stores rows of a backup in a loading shard. */
-  record Load(List<BackupRow> rows) implements Stamped {
-
-    @Override
-    public int featureLevel() {
-      return FeatureLevel.RESTORES;
-    }
-  }
+  record Load(List<BackupRow> rows) implements Stamped {}
 }

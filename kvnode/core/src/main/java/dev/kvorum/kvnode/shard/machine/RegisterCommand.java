@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.DeletionBounds;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.RegisterPage.Row;
@@ -89,15 +88,6 @@ public sealed interface RegisterCommand {
   /** Whether an encoded command is an {@link Enter}. */
   static boolean isEnter(byte[] bytes) {
     return bytes.length > 1 && bytes[1] == ENTER;
-  }
-
-  /** The level from which on all nodes know an encoded command. */
-  static int featureLevel(byte[] bytes) {
-    return switch (bytes.length > 1 ? bytes[1] : WRITE) {
-      case COPY_SEVERAL, WRITE_SEVERAL -> FeatureLevel.LEADERLESS_GROUPS;
-      case FOLLOWED -> FeatureLevel.JOURNALS;
-      default -> FeatureLevel.LEADERLESS;
-    };
   }
 
   /** Throws {@link IllegalArgumentException} for bytes that this build does not know. */

@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.View;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.DeletionBounds;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.raft.Entry;
@@ -53,7 +54,7 @@ public final class RegisterMachine implements StateMachine {
 
   /**
    * Empty until the first {@link RegisterCommand.Followed}. Until then the engine has no {@link
-   * StoredJournal}: an older version may still open it, and would write keys without counting them.
+   * StoredJournal}: the log of 0.2.0 has no such command, and its writes count in no journal.
    */
   private Optional<Map<Long, JournalPosition>> followed = Optional.empty();
 
@@ -275,7 +276,7 @@ public final class RegisterMachine implements StateMachine {
 
   @Override
   public int featureLevel(byte[] command) {
-    return RegisterCommand.featureLevel(command);
+    return FeatureLevel.OLDEST;
   }
 
   @Override

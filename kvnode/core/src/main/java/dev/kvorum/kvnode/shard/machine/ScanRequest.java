@@ -42,10 +42,6 @@ public record ScanRequest(
     return new ScanRequest(range, direction, other, rowsMax, bytesMax, projection);
   }
 
-  public ScanRequest with(Projection other) {
-    return new ScanRequest(range, direction, consistency, rowsMax, bytesMax, other);
-  }
-
   public ScanRequest with(int rows, int bytes) {
     return new ScanRequest(range, direction, consistency, rows, bytes, projection);
   }

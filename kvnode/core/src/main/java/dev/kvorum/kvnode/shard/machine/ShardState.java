@@ -36,7 +36,7 @@ public record ShardState(
   /** Above this number the oldest is dropped; by then it must not depend on its parent. */
   public static final int CHILDREN_MAX = 8;
 
-  /** Without settings, as nodes of 0.1.0 know it. */
+  /** The format of a state whose settings are the initial ones. */
   private static final byte PLAIN = 1;
 
   private static final byte WITH_SETTINGS = 2;

@@ -211,7 +211,7 @@ final class ShardTime implements ShardTable {
 
   /**
    * What a merge adds to the times of a frozen donor, so that they are in this shard's time. Empty
-   * below feature level 6, and if one of the shards has no time yet.
+   * in a log from before 0.6.0, which has no dates, and if one of the shards has no time yet.
    */
   OptionalLong shiftOf(ShardTime donor, long ownMillis, long donorMillis) {
     if (!isStored || ownMillis == 0 || donorMillis == 0) {

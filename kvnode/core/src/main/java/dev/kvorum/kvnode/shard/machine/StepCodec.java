@@ -36,7 +36,7 @@ public final class StepCodec {
         out.u8(prepare.sparesHistory() ? PREPARE_SPARING_HISTORY : PREPARE);
         TransactionCodec.encode(prepare.operations(), attempt(prepare.attempt(), out))
             .u32(prepare.readBytesMax())
-            .u8(prepare.waits() ? 1 : 0);
+            .u8(1);
       }
       case TransactionStep.Decide decide -> {
         TransactionCodec.encode(decide.operations(), attempt(decide.attempt(), out.u8(DECIDE)))
@@ -83,13 +83,16 @@ public final class StepCodec {
     in.getLong();
     byte operation = in.get();
     return switch (operation) {
-      case PREPARE, PREPARE_SPARING_HISTORY ->
-          new TransactionStep.Prepare(
-              attempt(in),
-              TransactionCodec.decode(in, values),
-              in.getInt(),
-              WireBuffer.flag(in),
-              operation == PREPARE_SPARING_HISTORY);
+      case PREPARE, PREPARE_SPARING_HISTORY -> {
+        var prepare =
+            new TransactionStep.Prepare(
+                attempt(in),
+                TransactionCodec.decode(in, values),
+                in.getInt(),
+                operation == PREPARE_SPARING_HISTORY);
+        WireBuffer.flag(in); // 0 in some prepares of 0.4.0, which didn't wait for locks
+        yield prepare;
+      }
       case DECIDE ->
           new TransactionStep.Decide(
               attempt(in),

@@ -1,26 +1,25 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * A command that changes a shard's {@link TimeState}. As bytes it is a {@link CommandCodec#expire}
+ * A command that changes a shard's {@link TimeState}. As bytes it is a {@link CommandCodec#cleanUp}
  * with an operation of its own, followed by u8 kind and the fields of that kind.
  */
 public sealed interface TimeCommand extends LogCommand.Stamped {
 
   /**
-   * Logs the date, and takes a step in counting a gap.
+   * Takes a step in counting a gap while no majority has confirmed a date to the leader.
    *
-   * @param date empty if no majority has confirmed one to the leader
+   * @param date present only in a log from before feature level 7, where the command logs it
    * @param rowsMax of the expiry index, for that step
    */
   record LogDate(Optional<AgreedDate> date, int rowsMax) implements TimeCommand {}
 
   /**
-   * A {@link LogDate} of feature level 7. From the first one on, the shard keeps a {@link
-   * DateHistory} (safety rule A16).
+   * Logs the date, and takes a step in counting a gap. From the first one on, the shard keeps a
+   * {@link DateHistory} (safety rule A16).
    */
   record LogDateWithHistory(AgreedDate date, int rowsMax) implements TimeCommand {}
 
@@ -28,13 +27,6 @@ public sealed interface TimeCommand extends LogCommand.Stamped {
   enum Decision implements TimeCommand {
     COUNT,
     DISMISS
-  }
-
-  @Override
-  default int featureLevel() {
-    return this instanceof LogDateWithHistory
-        ? FeatureLevel.DATE_HISTORIES
-        : FeatureLevel.LOGGED_DATES;
   }
 
   default byte[] encode() {

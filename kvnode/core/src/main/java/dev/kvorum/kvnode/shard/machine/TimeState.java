@@ -115,7 +115,7 @@ public record TimeState(
     return new TimeState(date, others.toList(), shiftedVersion, history);
   }
 
-  /** The shard follows the rules of level 7 from now on. */
+  /** The shard keeps a history of its dates from now on. */
   TimeState keepingHistory() {
     return new TimeState(
         date, gaps, shiftedVersion, history.or(() -> Optional.of(DateHistory.EMPTY)));

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 
 /** Which changes of a key a watch gets. */
@@ -13,9 +12,5 @@ public enum WatchedChanges {
 
   HistoryKeeps needs() {
     return this == ALL ? HistoryKeeps.VALUES : HistoryKeeps.KEYS;
-  }
-
-  public int featureLevel() {
-    return this == ALL ? FeatureLevel.FULL_HISTORIES : FeatureLevel.WATCHES;
   }
 }

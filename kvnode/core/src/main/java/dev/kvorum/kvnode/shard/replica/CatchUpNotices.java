@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.shard.replica;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.Membership;
 import dev.kvorum.kvnode.raft.Message;
@@ -56,9 +55,7 @@ final class CatchUpNotices {
    */
   void tick(Optional<SnapshotMark> arriving, boolean isRestoring, RaftCore core, long now) {
     isFollowingSnapshot &= isRestoring || now - behindAtNanos < CAUGHT_UP_NANOS;
-    if (arriving.isEmpty() && !isFollowingSnapshot
-        || now - nextNanos < 0
-        || !context.map().allows(FeatureLevel.SNAPSHOT_STREAMS)) {
+    if (arriving.isEmpty() && !isFollowingSnapshot || now - nextNanos < 0) {
       return;
     }
     nextNanos = now + INTERVAL_NANOS;

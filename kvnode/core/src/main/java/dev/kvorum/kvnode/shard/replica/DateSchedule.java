@@ -1,8 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.engine.StepSize;
-import dev.kvorum.kvnode.log.FeatureLevel;
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.shard.machine.AgreedDate;
@@ -36,7 +34,7 @@ final class DateSchedule {
 
   private final KeyValueMachine machine;
   private final RaftCore core;
-  private final ClusterMap map;
+
   private final Clock clock;
   private Optional<Proposed> latest = Optional.empty();
 
@@ -50,35 +48,28 @@ final class DateSchedule {
 
   private record Proposed(LogPosition position, long dateMillis, long atNanos) {}
 
-  DateSchedule(KeyValueMachine machine, RaftCore core, ReplicaContext context) {
+  DateSchedule(KeyValueMachine machine, RaftCore core, Clock clock) {
     this.machine = machine;
     this.core = core;
-    map = context.map();
-    clock = context.clock();
-  }
-
-  /** A shard that has logged a date proves the level, even if this node's map is older. */
-  boolean logsDates() {
-    return machine.time().date().isPresent() || map.allows(FeatureLevel.LOGGED_DATES);
+    this.clock = clock;
   }
 
   /** The deadlines in a backup are dates, so the time of a loading shard has to be the date. */
   boolean approachesDate() {
-    return !logsDates()
-        || machine.shardState().filter(state -> state.settings().loading()).isPresent();
+    return machine.shardState().filter(state -> state.settings().loading()).isPresent();
   }
 
   /** Whether the date has to be logged before a write with this stamp. */
   boolean isOutdated(long stampMillis) {
     // A leader that has yet to apply the beginning of its shard has no state, and may serve.
-    if (!logsDates() || !machine.shardState().map(ShardState::isServing).orElse(true)) {
+    if (!machine.shardState().map(ShardState::isServing).orElse(true)) {
       return false;
     }
     if (isUnderWay()) { // the shard's time may stand still until that entry is applied
       return hasDriftedFrom(latest.orElseThrow().dateMillis());
     }
     // The time of a shard that was never written is the date, and so shows no step back.
-    boolean mayHideStep = stampMillis < 0 && keepsHistory();
+    boolean mayHideStep = stampMillis < 0;
     return machine.time().isDatedIn(core.term()) && !mayHideStep
         ? hasDriftedFrom(expectedDateMillis(stampMillis))
         : clock.agreedDate().isPresent();
@@ -92,7 +83,7 @@ final class DateSchedule {
       return false;
     }
     if (!hasAgingRows && time.gaps().isEmpty()) {
-      return machine.stampMillis() != 0 && keepsHistory() && mayMissStep(stampMillis);
+      return machine.stampMillis() != 0 && mayMissStep(stampMillis);
     }
     boolean hasUselessGaps = !time.gaps().isEmpty() && !machine.removals().hasDeadlines();
     return time.nextToCount().isPresent() && hasRested()
@@ -111,17 +102,13 @@ final class DateSchedule {
         : clock.agreedDate().isPresent();
   }
 
-  private boolean keepsHistory() {
-    return machine.time().history().isPresent() || map.allows(FeatureLevel.DATE_HISTORIES);
-  }
-
   private long expectedDateMillis(long stampMillis) {
     return Math.abs(stampMillis) + machine.time().date().orElseThrow().aheadMillis();
   }
 
   byte[] command() {
     Optional<AgreedDate> date = clock.agreedDate();
-    return date.isPresent() && keepsHistory()
+    return date.isPresent()
         ? new TimeCommand.LogDateWithHistory(date.get(), ROWS.get()).encode()
         : new TimeCommand.LogDate(date, ROWS.get()).encode();
   }

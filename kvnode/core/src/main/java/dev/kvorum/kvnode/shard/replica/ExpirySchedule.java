@@ -1,8 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.engine.StepSize;
-import dev.kvorum.kvnode.log.FeatureLevel;
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
@@ -39,13 +37,13 @@ final class ExpirySchedule {
   private static final long CLEANUP_DELAY_MILLIS = 1_000;
 
   private final KeyValueMachine machine;
-  private final ClusterMap map;
+
   private long begunNanos;
   private long restUntilNanos;
   private boolean isUnderWay;
 
-  ExpirySchedule(KeyValueMachine machine, ClusterMap map, long nowNanos) {
-    this.map = map;
+  ExpirySchedule(KeyValueMachine machine, long nowNanos) {
+
     this.machine = machine;
     begunNanos = nowNanos;
     restUntilNanos = nowNanos;
@@ -63,15 +61,12 @@ final class ExpirySchedule {
   }
 
   byte[] command(long stampMillis) {
-    int rows = rows(stampMillis);
-    return map.allows(FeatureLevel.CLEANUPS)
-        ? CommandCodec.cleanUp(rows)
-        : CommandCodec.expire(rows);
+    return CommandCodec.cleanUp(rows(stampMillis));
   }
 
   private long nextMillis() {
     long cleanup = machine.removals().nextCleanupMillis();
-    return cleanup != StoredValue.NEVER && map.allows(FeatureLevel.CLEANUPS)
+    return cleanup != StoredValue.NEVER
         ? Math.min(machine.removals().nextRemovalMillis(), cleanup + CLEANUP_DELAY_MILLIS)
         : machine.removals().nextRemovalMillis();
   }

@@ -105,8 +105,6 @@ final class LockQueue {
     var next = new Waiting(write, proposal, proposal.accesses(), now);
     if (!isBlocked(next)) {
       pass(next, now);
-    } else if (proposal instanceof TransactionStep.Prepare prepare && !prepare.waits()) {
-      write.end(new Outcome.Locked());
     } else if (waiting.size() < queuedMax && heap.tryReserve(next.heapBytes())) {
       keep(next, placeOf(next), now);
       mayRelease |= next.byAge().isPresent();

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.shard.replica;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftCore;
@@ -64,16 +63,6 @@ final class MissingState {
     boolean isLong =
         now - logFullUntilNanos < 0
             || context.wal().retainedBytes(replica) >= context.limits().logBytesHard() / 2;
-    return isUnderstood()
-        && (!isLong || append.entries().stream().allMatch(entry -> entry.kind() == EntryKind.NOOP));
-  }
-
-  /** An older leader would take this replica for a sound one, so it gets no answer. */
-  boolean maySend(Message message) {
-    return !(message instanceof Message.StateMissing) || isUnderstood();
-  }
-
-  private boolean isUnderstood() {
-    return context.map().allows(FeatureLevel.REPAIRS);
+    return !isLong || append.entries().stream().allMatch(entry -> entry.kind() == EntryKind.NOOP);
   }
 }

@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.engine.Engine;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.Message;
@@ -193,7 +192,7 @@ final class OutgoingSnapshots {
     var header = new SnapshotTransfer.Header(route(peer), core.term(), core.appliedMark());
     var transfer = new SnapshotTransfer(header, engine.view(), context, onReplicaThread);
     transfers.put(peer, transfer);
-    if (needingMeasure.remove(peer) || !context.map().allows(FeatureLevel.SNAPSHOT_STREAMS)) {
+    if (needingMeasure.remove(peer)) {
       transfer.beginWithMeasure();
     } else {
       transfer.beginWithEstimate(estimatedBytes(engine));
@@ -251,8 +250,7 @@ final class OutgoingSnapshots {
       return true;
     }
     OptionalLong node = context.map().nodeOf(options.replica());
-    return context.map().allows(FeatureLevel.SNAPSHOT_STREAMS)
-        && node.isPresent()
+    return node.isPresent()
         && context
             .map()
             .shard(options.shard())

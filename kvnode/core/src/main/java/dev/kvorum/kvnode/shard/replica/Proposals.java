@@ -66,10 +66,8 @@ final class Proposals implements StateMachine.Applied {
     entries = context.entries().new Part();
     admission = new WriteAdmission(options, context.pressure(), machine, core);
     expirySchedule =
-        machine
-            .keyValues()
-            .map(keys -> new ExpirySchedule(keys, context.map(), context.clock().nanos()));
-    dateSchedule = machine.keyValues().map(keys -> new DateSchedule(keys, core, context));
+        machine.keyValues().map(keys -> new ExpirySchedule(keys, context.clock().nanos()));
+    dateSchedule = machine.keyValues().map(keys -> new DateSchedule(keys, core, context.clock()));
     observeStamp();
   }
 
@@ -215,9 +213,8 @@ final class Proposals implements StateMachine.Applied {
    */
   private LogPosition proposeForShard(byte[] command, long stamp) {
     Optional<DateSchedule> dates =
-        dateSchedule
-            .filter(DateSchedule::logsDates)
-            .filter(_ -> !(ShardCommandCodec.decode(command) instanceof ShardCommand.Compare));
+        dateSchedule.filter(
+            _ -> !(ShardCommandCodec.decode(command) instanceof ShardCommand.Compare));
     dates.ifPresent(schedule -> logDate(schedule, stamp));
     LogPosition position = core.proposeForShard(command);
     dates.ifPresent(schedule -> logDate(schedule, stamp));

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.shard.replica;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.LogBase;
 import dev.kvorum.kvnode.log.WalAppend;
 import dev.kvorum.kvnode.raft.Contradiction;
@@ -184,8 +183,7 @@ final class ReplicaDriver {
     }
     updateRoundTrips(now);
     core.tick(now);
-    core.setCatchingUp(
-        install.isCatchingUp(core) && context.map().allows(FeatureLevel.SNAPSHOT_STREAMS));
+    core.setCatchingUp(install.isCatchingUp(core));
     int work = turn.size();
     while (!turn.isEmpty()) {
       handle(turn.getFirst(), now);
@@ -473,7 +471,7 @@ final class ReplicaDriver {
   }
 
   private void send(Message message) {
-    if (!isSealed && missingState.maySend(message)) {
+    if (!isSealed) {
       context.send(message);
     }
   }

@@ -68,7 +68,7 @@ final class WriteAdmission {
         : check(records, cost.recordBytes(), new Outcome.IdempotencyTableFull());
   }
 
-  /** Below feature level 3 only a write with an idempotency key drops the expired records. */
+  /** A write with an idempotency key drops the expired records, and so makes its own room. */
   private boolean freesRecords(PendingWrite write, LongSupplier stampMillis) {
     return !write.isOfShard()
         && !records.hasReservations()

@@ -1,12 +1,10 @@
 package dev.kvorum.kvnode.shard.route;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import java.time.Duration;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 
 /**
  * Tells whether this node has compared its date with those of the others since its start. Until
@@ -29,7 +27,7 @@ public final class DateCheck {
   }
 
   private final NodeContext node;
-  private final LongFunction<OptionalInt> levels;
+  private final LongPredicate isConnected;
   private OptionalLong firstTickNanos = OptionalLong.empty();
 
   /** Since when the node has reached a majority of meta's voters. */
@@ -37,12 +35,9 @@ public final class DateCheck {
 
   private volatile State state = State.PENDING;
 
-  /**
-   * @param levels the feature level that a node knows; empty while it isn't connected
-   */
-  public DateCheck(NodeContext node, LongFunction<OptionalInt> levels) {
+  public DateCheck(NodeContext node, LongPredicate isConnected) {
     this.node = node;
-    this.levels = levels;
+    this.isConnected = isConnected;
   }
 
   public State state() {
@@ -66,8 +61,7 @@ public final class DateCheck {
   }
 
   private State judge(ClusterState cluster, long now) {
-    if (cluster.nodes().stream()
-        .allMatch(each -> each.id() == node.self() || tellsNoDate(each.id()))) {
+    if (cluster.nodes().stream().allMatch(each -> each.id() == node.self())) {
       return State.CHECKED;
     }
     long first = firstTickNanos.orElse(now);
@@ -83,10 +77,6 @@ public final class DateCheck {
 
   private boolean reachesMajority() {
     ShardDescriptor meta = node.map().shard(ShardDescriptor.META).orElseThrow();
-    return meta.spareVoters(voter -> voter == node.self() || levels.apply(voter).isPresent()) >= 0;
-  }
-
-  private boolean tellsNoDate(long other) {
-    return levels.apply(other).orElse(FeatureLevel.DATES) < FeatureLevel.DATES;
+    return meta.spareVoters(voter -> voter == node.self() || isConnected.test(voter)) >= 0;
   }
 }

@@ -2,16 +2,11 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.fair.Requester;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
-import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
-import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
-import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.replica.Clock;
@@ -96,14 +91,19 @@ public final class ForwardHandler implements RequestHandler {
       case Write write -> write(shard, write, deadline, reply);
       case Read read ->
           replyFromThread(
-              request, reply, () -> encode(shard.read(read.key(), read.consistency(), deadline)));
+              request,
+              reply,
+              () -> ReplyCodec.encode(shard.read(read.key(), read.consistency(), deadline)));
       case FindRecord find ->
-          replyFromThread(request, reply, () -> encode(shard.find(find.lookup(), deadline)));
+          replyFromThread(
+              request, reply, () -> ReplyCodec.encode(shard.find(find.lookup(), deadline)));
       case Reads reads ->
-          replyFromThread(request, reply, () -> encode(shard.readGroup(reads.group(), deadline)));
+          replyFromThread(
+              request, reply, () -> ReplyCodec.encode(shard.readGroup(reads.group(), deadline)));
       case Scan scan -> replyFromThread(request, reply, () -> scan(scan, deadline));
       case Changes changes ->
-          replyFromThread(request, reply, () -> encode(shard.changes(changes.request(), deadline)));
+          replyFromThread(
+              request, reply, () -> ReplyCodec.encode(shard.changes(changes.request(), deadline)));
       case StopCheck check ->
           replyFromThread(
               request,
@@ -134,15 +134,15 @@ public final class ForwardHandler implements RequestHandler {
       boolean lacksMemory = page instanceof ShardScan.Refused(Outcome.Busy _) && memory.isShort();
       return lacksMemory || page instanceof ShardScan.Unavailable && shards.size() == 1
           ? notServedHere(scan)
-          : encode(page);
+          : ReplyCodec.encode(page);
     }
   }
 
   /**
    * A write needs no thread of its own: the replica sends the reply when the write ends. A command
    * that the state machine can't decode is refused here. Otherwise it gets into the log, and every
-   * replica that applies it halts. So does a replica of an older version that follows this one
-   * because neither has heard yet that the cluster uses a new feature level.
+   * replica that applies it halts. A command above the feature level that this node knows of is
+   * refused too: a follower of the release before would halt at it.
    */
   private void write(LocalShard shard, Write write, long deadline, Reply reply) {
     try {
@@ -164,19 +164,15 @@ public final class ForwardHandler implements RequestHandler {
         write.patience(),
         deadline,
         RequestTrace.current(),
-        end -> reply.send(encode(forSender(end)), UNKNOWN));
+        end -> reply.send(ReplyCodec.encode(forSender(end)), UNKNOWN));
   }
 
   /**
    * A missing leader here, as while this node shuts down, is no final outcome: the write was not
    * made, and another node may lead already. The sender tries there.
    */
-  private WriteResult forSender(WriteResult end) {
-    if (end instanceof WriteResult.Ended(Outcome.MemoryFull _)
-        && !map.allows(FeatureLevel.BUDGETS)) {
-      return new WriteResult.Ended(
-          new Outcome.Busy(Limit.UNKNOWN)); // the sender may not know that outcome
-    }
+  private static WriteResult forSender(WriteResult end) {
+
     return end instanceof WriteResult.Ended(Outcome.NoLeader _)
         ? new WriteResult.NotLeader(OptionalLong.empty())
         : end;
@@ -216,44 +212,5 @@ public final class ForwardHandler implements RequestHandler {
       case StopCheck check ->
           ReplyCodec.encode(StopSafetyCheck.unsafe(check.shard(), "its leader has moved"));
     };
-  }
-
-  private byte[] encode(WriteResult end) {
-    return end instanceof WriteResult.Ended(Outcome.Busy busy) && namesLimits()
-        ? ReplyCodec.encodeWithLimit(busy)
-        : ReplyCodec.encode(end);
-  }
-
-  /** A group of reads is refused as a whole, by a single outcome. */
-  private byte[] encode(List<Outcome.OfRead> reads) {
-    return reads.size() == 1 && reads.getFirst() instanceof Outcome.Busy busy && namesLimits()
-        ? ReplyCodec.encodeWithLimit(busy)
-        : ReplyCodec.encode(reads);
-  }
-
-  private byte[] encode(ShardScan page) {
-    return page instanceof ShardScan.Refused(Outcome.Busy busy) && namesLimits()
-        ? ReplyCodec.encodeWithLimit(busy)
-        : ReplyCodec.encode(page);
-  }
-
-  private byte[] encode(ShardChanges changes) {
-    return changes instanceof ShardChanges.Answered(ChangesResult.Refused(Outcome.Busy busy))
-            && namesLimits()
-        ? ReplyCodec.encodeWithLimit(busy)
-        : ReplyCodec.encode(changes);
-  }
-
-  private boolean namesLimits() {
-    return map.allows(FeatureLevel.NAMED_LIMITS);
-  }
-
-  private byte[] encode(ShardRead read) {
-    if (read instanceof ShardRead.Answered(Outcome.Busy busy) && namesLimits()) {
-      return ReplyCodec.encodeWithLimit(busy);
-    }
-    return map.allows(FeatureLevel.DEADLINE_CHECKS)
-        ? ReplyCodec.encodeWithDeadline(read)
-        : ReplyCodec.encode(read);
   }
 }

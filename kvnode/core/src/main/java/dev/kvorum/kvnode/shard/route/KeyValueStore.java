@@ -33,8 +33,8 @@ public interface KeyValueStore {
   }
 
   /**
-   * The shard that owns a key, if writes to its keys may be grouped; another one may own it by the
-   * time of the write.
+   * The shard that owns a key, for groups of writes and of reads. Empty if the map has no such
+   * shard. Another shard may own the key by the time of the request.
    */
   OptionalLong groupOf(String keyspace, byte[] key);
 
@@ -48,16 +48,11 @@ public interface KeyValueStore {
 
   Outcome.OfRead read(String keyspace, byte[] key, Consistency consistency, long deadlineNanos);
 
-  /** As {@link #groupOf}, if reads may be grouped. */
-  default OptionalLong readGroupOf(String keyspace, byte[] key) {
-    return OptionalLong.empty();
-  }
-
   /**
    * Returns the outcomes of the first keys. If there is none, the caller reads them one by one. A
    * locked key gets its refusal at once.
    *
-   * @param group whose keys have the same {@link #readGroupOf}
+   * @param group whose keys have the same {@link #groupOf}
    */
   default List<Outcome.OfRead> readGroup(String keyspace, ReadGroup group, long deadlineNanos) {
     return List.of(

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.shard.route;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
@@ -94,7 +93,7 @@ final class NodeWriters {
   /** Empty if the command gets no writer, and was not sent. */
   private <T> Optional<T> withWriter(
       String keyspace, Command command, Function<WriterRequest, T> send) {
-    if (command.requestId().isPresent() || !map.allows(FeatureLevel.WRITERS)) {
+    if (command.requestId().isPresent()) {
       return Optional.empty();
     }
     return map.locate(keyspace, command.hash())

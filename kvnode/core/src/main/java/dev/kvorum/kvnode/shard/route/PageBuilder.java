@@ -17,7 +17,7 @@ import java.util.Optional;
 /**
  * Merges the answers of shards into one page in key order, a few shards at a time. It keeps no more
  * rows than the page can hold. It applies the request's projection: a folder has keys in many
- * shards, and only Raft shards at a high enough feature level apply it themselves.
+ * shards, and leaderless shards don't apply it themselves.
  */
 final class PageBuilder {
 

@@ -1,10 +1,8 @@
 package dev.kvorum.kvnode.shard.route;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
@@ -205,9 +203,7 @@ final class PageRequest implements RequestRetry.Request<List<ShardDescriptor>, S
     }
 
     private ScanRequest shareOf(ScanTargets.Group<?> group, int allShards) {
-      ScanRequest share =
-          request.shareOf(group.shards().size(), allShards).within(draft.remainingRange());
-      return node.map().allows(FeatureLevel.PROJECTIONS) ? share : share.with(Projection.ALL);
+      return request.shareOf(group.shards().size(), allShards).within(draft.remainingRange());
     }
 
     /** Records which replicas have answered, and which can't. */

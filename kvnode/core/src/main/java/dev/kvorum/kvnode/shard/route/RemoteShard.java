@@ -101,7 +101,7 @@ final class RemoteShard implements Shard {
     watch.request(
         peers,
         node,
-        traced.isPresent() ? traced.get().wrap(payload) : payload,
+        traced.isPresent() ? TraceCodec.wrap(payload) : payload,
         deadlineNanos + GRACE_NANOS,
         isGivenUp,
         response ->
@@ -290,7 +290,7 @@ final class RemoteShard implements Shard {
     Optional<TracedForward> traced =
         hasStages(request) ? TracedForward.begin(RequestTrace.current(), node) : Optional.empty();
     return traced.isPresent()
-        ? traced.get().end(exchange(traced.get().wrap(payload), deadlineNanos))
+        ? traced.get().end(exchange(TraceCodec.wrap(payload), deadlineNanos))
         : exchange(payload, deadlineNanos);
   }
 

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.shard.route;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.Operation;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
@@ -96,10 +95,6 @@ final class ReplicaSelector {
 
   Clock clock() {
     return node.clock();
-  }
-
-  boolean usesForwardIds() {
-    return node.map().allows(FeatureLevel.FORWARD_IDS);
   }
 
   /** The replica here, if it knows the leader. */

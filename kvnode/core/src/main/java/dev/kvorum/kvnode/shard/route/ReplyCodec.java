@@ -60,36 +60,33 @@ public final class ReplyCodec {
 
   static byte[] encode(ShardRead read) {
     return switch (read) {
+      case ShardRead.Answered(Outcome.Found found) when found.deadlineMillis().isPresent() ->
+          begin(FOUND_WITH_DEADLINE)
+              .bytes(found.value())
+              .u64(found.version())
+              .u64(found.ttlMillis().orElseThrow())
+              .u64(found.deadlineMillis().getAsLong())
+              .optional(found.staleness())
+              .done();
       case ShardRead.Answered(Outcome.OfRead outcome) -> encode(outcome);
       case ShardRead.KeyNotInShard _ -> begin(MOVED).done();
     };
   }
 
-  /** Only for nodes that know feature level 5. */
-  static byte[] encodeWithDeadline(ShardRead read) {
-    return read instanceof ShardRead.Answered(Outcome.Found found)
-            && found.deadlineMillis().isPresent()
-        ? begin(FOUND_WITH_DEADLINE)
-            .bytes(found.value())
-            .u64(found.version())
-            .u64(found.ttlMillis().orElseThrow())
-            .u64(found.deadlineMillis().getAsLong())
-            .optional(found.staleness())
-            .done()
-        : encode(read);
-  }
-
-  /** Only for nodes that know feature level 6. It answers a request of any kind. */
-  static byte[] encodeWithLimit(Outcome.Busy busy) {
-    return begin(BUSY_AT_LIMIT).u8(busy.limit().number()).done();
-  }
-
+  /** A group of reads is refused as a whole, by a single outcome. */
   static byte[] encode(List<Outcome.OfRead> reads) {
-    return put(reads, begin(READS)).done();
+    return reads.size() == 1
+            && reads.getFirst() instanceof Outcome.Busy busy
+            && busy.limit() != Limit.UNKNOWN
+        ? encode(busy)
+        : put(reads, begin(READS)).done();
   }
 
+  /** Only the refusal of a whole request names its limit. */
   static byte[] encode(Outcome outcome) {
-    return put(outcome, new WireBuffer().u8(VERSION)).done();
+    return outcome instanceof Outcome.Busy(Limit limit) && limit != Limit.UNKNOWN
+        ? begin(BUSY_AT_LIMIT).u8(limit.number()).done()
+        : put(outcome, new WireBuffer().u8(VERSION)).done();
   }
 
   private static WireBuffer put(Outcome outcome, WireBuffer out) {
@@ -195,7 +192,7 @@ public final class ReplyCodec {
     return kind == ROWS_WITH_SIZES || kind == ROWS_OF_SHARDS;
   }
 
-  /** The oldest kind that holds the rows. */
+  /** The shortest kind that holds the rows. */
   private static int kindOf(List<ScanResult.Row> rows) {
     if (rows.stream().anyMatch(row -> row.valueBytes() != row.value().length)) {
       return ROWS_WITH_SIZES;

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class ReturningPeers {
 
-  /** A node of 0.1.0 answers no ping. */
+  /** Writes go to a restarted node after this time, even if no ping was answered. */
   private static final long ANSWER_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
   /**

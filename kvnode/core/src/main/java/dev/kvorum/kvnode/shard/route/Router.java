@@ -96,15 +96,13 @@ public final class Router implements KeyValueStore {
             command.isRepeatable() ? ifRepeatable : Repeat.NEVER,
             replicas,
             () -> notFound(keyspace));
-    if (LockPatience.current() == LockPatience.SHORT && map.allows(FeatureLevel.SHORT_LOCK_WAITS)) {
-      request.setPatience(LockPatience.SHORT);
-    }
+    request.setPatience(LockPatience.current());
     return request;
   }
 
   private Outcome.OfWrite send(
       String keyspace, Command command, WriteRequest request, long deadlineNanos) {
-    // Otherwise nodes of an older version halt when they apply the command.
+    // A node that doesn't know a command halts when it applies it.
     if (!map.allows(command.featureLevel())) {
       return notAllowed(command.featureLevel());
     }
@@ -128,9 +126,7 @@ public final class Router implements KeyValueStore {
   @Override
   public OptionalLong groupOf(String keyspace, byte[] key) {
     Optional<ShardDescriptor> shard = map.locate(keyspace, PartitionKey.hash(key));
-    return shard.isPresent() && map.allows(FeatureLevel.WRITE_GROUPS)
-        ? OptionalLong.of(shard.get().id())
-        : OptionalLong.empty();
+    return shard.isPresent() ? OptionalLong.of(shard.get().id()) : OptionalLong.empty();
   }
 
   @Override
@@ -200,11 +196,6 @@ public final class Router implements KeyValueStore {
   }
 
   @Override
-  public OptionalLong readGroupOf(String keyspace, byte[] key) {
-    return map.allows(FeatureLevel.READ_GROUPS) ? groupOf(keyspace, key) : OptionalLong.empty();
-  }
-
-  @Override
   public List<Outcome.OfRead> readGroup(String keyspace, ReadGroup group, long deadlineNanos) {
     List<Outcome.OfRead> outcomes =
         RequestRetry.ofKey(shared, keyspace, PartitionKey.hash(group.keys().getFirst()))
@@ -234,9 +225,7 @@ public final class Router implements KeyValueStore {
 
   @Override
   public ChangesResult changes(String keyspace, ChangesRequest request, long deadlineNanos) {
-    if (!map.allows(request.changes().featureLevel())) {
-      return new ChangesResult.Refused(notAllowed(request.changes().featureLevel()));
-    }
+
     ChangesResult result =
         RequestRetry.ofKey(uncounted, keyspace, (int) request.range().from())
             .run(new ChangesRead(request, replicas, () -> notFound(keyspace)), deadlineNanos);
@@ -288,9 +277,7 @@ public final class Router implements KeyValueStore {
             repeatOf(step),
             replicas,
             Outcome.KeyspaceNotReady::new);
-    if (step instanceof TransactionStep.Prepare prepare && !prepare.waits()) {
-      request.failOnLocks();
-    }
+
     RequestRetry<ShardDescriptor> retry =
         RequestRetry.ofKeyWhile(
             step instanceof TransactionStep.Decide ? shared : uncounted,
@@ -347,38 +334,24 @@ public final class Router implements KeyValueStore {
   /** Stores rows of a backup in a loading shard, which must own all of them. */
   public Outcome.OfWrite load(long shard, List<BackupRow> rows, long deadlineNanos) {
     return sendToShard(
-        shard,
-        FeatureLevel.RESTORES,
-        () -> CommandCodec.load(rows),
-        PendingWrite.DiskSpace.USED,
-        deadlineNanos);
+        shard, () -> CommandCodec.load(rows), PendingWrite.DiskSpace.USED, deadlineNanos);
   }
 
   /** Stores an encoded {@link FillPage} in the successor of a fenced shard. */
   public Outcome.OfWrite fill(long shard, byte[] page, long deadlineNanos) {
-    return sendToShard(
-        shard, FeatureLevel.SURVIVORS, page::clone, PendingWrite.DiskSpace.USED, deadlineNanos);
+    return sendToShard(shard, page::clone, PendingWrite.DiskSpace.USED, deadlineNanos);
   }
 
   /** Counts or dismisses the undecided outages of a shard. */
   public Outcome.OfWrite decide(long shard, TimeCommand.Decision decision, long deadlineNanos) {
-    return sendToShard(
-        shard,
-        FeatureLevel.LOGGED_DATES,
-        decision::encode,
-        PendingWrite.DiskSpace.FREED,
-        deadlineNanos);
+    return sendToShard(shard, decision::encode, PendingWrite.DiskSpace.FREED, deadlineNanos);
   }
 
   /** For a command that does no harm if it is applied twice. */
   private Outcome.OfWrite sendToShard(
-      long shard,
-      int featureLevel,
-      Supplier<byte[]> command,
-      PendingWrite.DiskSpace diskSpace,
-      long deadlineNanos) {
-    if (!map.allows(featureLevel)) {
-      return notAllowed(featureLevel);
+      long shard, Supplier<byte[]> command, PendingWrite.DiskSpace diskSpace, long deadlineNanos) {
+    if (!map.allows(FeatureLevel.OLDEST)) {
+      return notAllowed(FeatureLevel.OLDEST);
     }
     var request =
         new WriteRequest(
@@ -390,17 +363,12 @@ public final class Router implements KeyValueStore {
     return Optional.of(shared.owners().shards(keyspace)).filter(found -> !found.isEmpty());
   }
 
-  /** Empty if this node may use a feature level. */
-  public Optional<Outcome.Refusal> refusalOfLevel(int featureLevel) {
-    return map.allows(featureLevel) ? Optional.empty() : Optional.of(notAllowed(featureLevel));
-  }
-
   private Outcome.Refusal notAllowed(int featureLevel) {
     if (map.state().isEmpty() || map.isBelowFloor()) {
       return new Outcome.NotAMember();
     }
-    // Where the cluster uses it, this node will soon be prepared.
-    return map.isUsed(featureLevel)
+    // The cluster rises to the floor by itself, and a node soon prepares for the cluster's level.
+    return featureLevel == FeatureLevel.OLDEST || map.isUsed(featureLevel)
         ? new Outcome.Busy(Limit.FEATURE_LEVEL)
         : new Outcome.FeatureNotEnabled();
   }

@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.shard.route;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,16 +40,14 @@ record ScanTargets(Optional<Group<LocalShard>> local, List<Group<RemoteShard>> r
       ToIntFunction<ShardDescriptor> failures,
       NodeContext node) {
     Comparator<Long> preference = mostShardsFirst(shards, node.self());
-    boolean isGrouped = node.map().allows(FeatureLevel.SCAN_GROUPS);
+
     var local = new Group<LocalShard>();
     SequencedMap<Long, Group<RemoteShard>> remote = new LinkedHashMap<>();
     for (ShardDescriptor shard : shards) {
       switch (replicas.selectAny(shard, failures.applyAsInt(shard), preference)) {
         case LocalShard here -> local.add(shard, here);
         case RemoteShard there ->
-            remote
-                .computeIfAbsent(isGrouped ? there.node() : shard.id(), _ -> new Group<>())
-                .add(shard, there);
+            remote.computeIfAbsent(there.node(), _ -> new Group<>()).add(shard, there);
       }
     }
     return new ScanTargets(

@@ -99,11 +99,6 @@ public record SuspendableStore(
   }
 
   @Override
-  public OptionalLong readGroupOf(String keyspace, byte[] key) {
-    return store.readGroupOf(keyspace, key);
-  }
-
-  @Override
   public List<Outcome.OfRead> readGroup(String keyspace, ReadGroup group, long deadlineNanos) {
     return unlessSuspended(
         keyspace,

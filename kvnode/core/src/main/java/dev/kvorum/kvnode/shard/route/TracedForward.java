@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.shard.route;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.shard.replica.Stage;
 import java.util.List;
@@ -25,10 +24,6 @@ record TracedForward(RequestTrace trace, NodeContext here, long to, long sent) {
     trace.orElseThrow().asks(to);
     return Optional.of(
         new TracedForward(trace.orElseThrow(), here.get(), to, here.get().clock().nanos()));
-  }
-
-  byte[] wrap(byte[] request) {
-    return here.map().allows(FeatureLevel.TRACES) ? TraceCodec.wrap(request) : request;
   }
 
   /** Returns the response that the plain request would have got. */

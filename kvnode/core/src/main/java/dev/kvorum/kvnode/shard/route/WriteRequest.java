@@ -48,7 +48,6 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
   /** A client's write gets no {@linkplain NodeWriters writer} while this node has a replica. */
   private boolean reliesOnReplicaHere;
 
-  private boolean failsOnLocks;
   private LockPatience chosenPatience = LockPatience.UNTIL_DEADLINE;
 
   /**
@@ -175,7 +174,7 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
             .write(command.get(), diskSpace, patience(), untilNanos);
       }
       Optional<RaftReplica> follower = replicas.follower(shard);
-      if (ofClient.isPresent() && follower.isPresent() && replicas.usesForwardIds()) {
+      if (ofClient.isPresent() && follower.isPresent()) {
         return replicas
             .untilNobodyAnswers(remote, follower.get())
             .write(ofClient.get(), follower.get(), patience(), untilNanos);
@@ -203,11 +202,6 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
     return mayBeApplied;
   }
 
-  /** From now on {@link Outcome.Locked} ends the request, also after a lost answer. */
-  void failOnLocks() {
-    failsOnLocks = true;
-  }
-
   void setPatience(LockPatience chosen) {
     chosenPatience = chosen;
   }
@@ -231,7 +225,7 @@ final class WriteRequest implements RequestRetry.Request<ShardDescriptor, Outcom
 
   private Attempt<Outcome.OfWrite> ended(ShardDescriptor shard, Outcome.OfWrite outcome) {
     if (outcome instanceof Outcome.Locked) {
-      return failsOnLocks || patience() == LockPatience.SHORT
+      return patience() == LockPatience.SHORT
           ? new Attempt.Done<>(outcome, true)
           : new Attempt.Locked<>(mayBeApplied ? new Outcome.Unknown() : outcome);
     }

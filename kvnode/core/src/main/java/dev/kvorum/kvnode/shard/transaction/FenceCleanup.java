@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.shard.transaction;
 
 import dev.kvorum.kvnode.engine.StepSize;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.NodeInfo;
@@ -50,9 +49,7 @@ public final class FenceCleanup {
 
   /** Each round also repeats the merges that have failed. */
   public void tick(long now) {
-    if (now - nextNanos < 0
-        || !node.map().allows(FeatureLevel.COMMON_FENCES)
-        || !dateCheck.isChecked()) {
+    if (now - nextNanos < 0 || node.map().state().isEmpty() || !dateCheck.isChecked()) {
       return;
     }
     nextNanos = now + PAUSE_NANOS;

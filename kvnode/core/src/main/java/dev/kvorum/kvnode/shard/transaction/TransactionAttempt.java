@@ -60,15 +60,7 @@ final class TransactionAttempt {
     beganNanos = steps.clock().nanos();
     int homeHash = transaction.hash();
     hasItsHome = steps.untilFenced(homeHash);
-    id =
-        attempts.begin(
-            steps.keyspace(),
-            homeHash,
-            switch (order) {
-              case BY_HASH -> others.size();
-              case BY_AGE -> AttemptId.BY_AGE;
-              case WITHOUT_WAITING -> 1;
-            });
+    id = attempts.begin(steps.keyspace(), homeHash, isSerial() ? others.size() : AttemptId.BY_AGE);
   }
 
   void begin() {
@@ -88,10 +80,10 @@ final class TransactionAttempt {
   }
 
   private void prepare(int part, int readBytesMax) {
-    boolean waits = order != TransactionPlan.Order.WITHOUT_WAITING;
+
     var step =
         new TransactionStep.Prepare(
-            id, others.operations(part), readBytesMax, waits, plan.sparesHistory());
+            id, others.operations(part), readBytesMax, /* sparesHistory= */ true);
     steps.sendWhile(
         others::areWanted,
         step,

@@ -5,7 +5,6 @@ import dev.kvorum.kvnode.fair.PoolSize;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionPart;
@@ -67,9 +66,7 @@ public final class TransactionCoordinator {
    */
   public Outcome.OfWrite commit(
       String keyspace, Transaction transaction, long deadlineNanos, long waitUntilNanos) {
-    var plan =
-        new TransactionPlan(
-            transaction, deadlineNanos, node.map().allows(FeatureLevel.WAITING_BY_AGE));
+    var plan = new TransactionPlan(transaction, deadlineNanos);
     boolean hasCrossed = false;
     Optional<Outcome.OfWrite> outcome;
     do {
@@ -122,8 +119,7 @@ public final class TransactionCoordinator {
 
   /** The router says why. */
   private boolean isRefused(String keyspace, Transaction transaction) {
-    return !node.map().allows(FeatureLevel.CROSS_SHARD_TRANSACTIONS)
-        || node.map().isFull(keyspace) && transaction.hasPut();
+    return node.map().isFull(keyspace) && transaction.hasPut();
   }
 
   private static TransactionStats.End endOf(Outcome.OfWrite outcome) {

@@ -30,14 +30,11 @@ final class TransactionPlan {
     /** One part after the other; each waits for any lock. */
     BY_HASH,
     /** All parts at once; they wait for older attempts that do the same. */
-    BY_AGE,
-    /** All parts at once, while the cluster can't wait by age. */
-    WITHOUT_WAITING
+    BY_AGE
   }
 
   private final Transaction transaction;
   private final long deadlineNanos;
-  private final boolean canWaitByAge;
 
   /** The hashes at which shards have said that they begin or end, ahead of the map. */
   private final Set<Long> boundaries = new HashSet<>();
@@ -47,10 +44,9 @@ final class TransactionPlan {
   private int conflicts;
   private boolean mayBeCommitted;
 
-  TransactionPlan(Transaction transaction, long deadlineNanos, boolean canWaitByAge) {
+  TransactionPlan(Transaction transaction, long deadlineNanos) {
     this.transaction = transaction;
     this.deadlineNanos = deadlineNanos;
-    this.canWaitByAge = canWaitByAge;
   }
 
   byte[] digest() {
@@ -64,11 +60,6 @@ final class TransactionPlan {
     return deadlineNanos;
   }
 
-  /** That has the same feature level as waiting by age. */
-  boolean sparesHistory() {
-    return canWaitByAge;
-  }
-
   Transaction transaction() {
     return transaction;
   }
@@ -78,12 +69,9 @@ final class TransactionPlan {
    * first loses as many.
    */
   Order order(int parts) {
-    if (isInOrder
-        || parts == 2
-        || conflicts >= (canWaitByAge ? Math.min(parts, ATTEMPTS_BY_AGE_MAX) : 1)) {
-      return Order.BY_HASH;
-    }
-    return canWaitByAge ? Order.BY_AGE : Order.WITHOUT_WAITING;
+    return isInOrder || parts == 2 || conflicts >= Math.min(parts, ATTEMPTS_BY_AGE_MAX)
+        ? Order.BY_HASH
+        : Order.BY_AGE;
   }
 
   /**

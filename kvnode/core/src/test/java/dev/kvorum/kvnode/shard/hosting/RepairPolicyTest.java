@@ -25,7 +25,6 @@ class RepairPolicyTest {
     policy.count();
     clock.jumpMillis(-error);
 
-    assertEquals(
-        Repair.TOO_OFTEN, new RepairPolicy(RepairOptions.of(true), disk, clock).judge(true));
+    assertEquals(Repair.TOO_OFTEN, new RepairPolicy(RepairOptions.of(true), disk, clock).judge());
   }
 }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** Formats between nodes: those for one key are those of 0.2.0, and none may change. */
+/** Formats between nodes. None may change. */
 class ReplicaMessagesTest {
 
   private static final String SHARD_AND_EPOCH = "0100000000000000" + "0200000000000000";

@@ -9,10 +9,8 @@ import static dev.kvorum.kvnode.shard.machine.ScriptedLog.put;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.transaction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.shard.machine.command.Command;
-import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.List;
 import java.util.Optional;
@@ -112,19 +110,6 @@ class AddTest {
         new Outcome.NotCommitted(List.of(new Outcome.OutOfRange(7))),
         log.apply(transaction(addWithTtlIfNone("{t}n", 1, 2, 1_000))));
     assertEquals(StoredValue.NEVER, machine.removals().nextExpiryMillis());
-  }
-
-  @Test
-  void ttlIfNoneNeedsItsFeatureLevelAlsoInABatch() {
-    Command.Add limited = addWithTtlIfNone("n", 1, 2, 1_000);
-
-    assertEquals(FeatureLevel.ADD, transaction(add("n", 1)).featureLevel());
-    for (Command command :
-        List.of(limited, transaction(limited), new WriteGroup(List.of(limited)))) {
-      assertEquals(
-          FeatureLevel.TTL_IF_NONE,
-          CommandCodec.decodeStamped(CommandCodec.encode(command)).featureLevel());
-    }
   }
 
   @Test

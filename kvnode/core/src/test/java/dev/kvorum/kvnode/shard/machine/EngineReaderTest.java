@@ -194,7 +194,7 @@ class EngineReaderTest {
       scriptedLog.applyAll(put("dir/" + i % 3 + "/" + i, "value"));
     }
     var folders = new Projection(Projection.Content.VALUES, 4, bytes("/"));
-    ScanRequest request = request(9).within(KeyRange.prefix(bytes("dir/"))).with(folders);
+    ScanRequest request = request(9, "dir/", folders);
     assertEquals(
         List.of("dir/0/0", "dir/1/1", "dir/2/11"),
         ((ShardScan.Rows) SingleShardPage.read(reader, request))
@@ -206,10 +206,7 @@ class EngineReaderTest {
     for (int i = 0; i < 17; i++) {
       scriptedLog.applyAll(put("big" + i, "v".repeat(1 << 20)));
     }
-    var page =
-        (ShardScan.Rows)
-            SingleShardPage.read(
-                reader, request(99).within(KeyRange.prefix(bytes("big"))).with(Projection.KEYS));
+    var page = (ShardScan.Rows) SingleShardPage.read(reader, request(99, "big", Projection.KEYS));
     assertEquals(16, page.rows().size());
     assertEquals(ShardScan.Rest.MORE, page.rest());
   }
@@ -236,6 +233,12 @@ class EngineReaderTest {
 
   private ShardScan.Rows scan(int rows) {
     return (ShardScan.Rows) SingleShardPage.read(reader, request(rows));
+  }
+
+  private static ScanRequest request(int rows, String prefix, Projection projection) {
+    KeyRange keys = KeyRange.prefix(bytes(prefix));
+    return new ScanRequest(
+        keys, Direction.FORWARD, Consistency.LINEARIZABLE, rows, 1 << 20, projection);
   }
 
   private static ScanRequest request(int rows) {

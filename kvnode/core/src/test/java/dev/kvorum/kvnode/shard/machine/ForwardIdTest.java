@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.shard.machine;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.command.ForwardId;
@@ -29,7 +28,6 @@ class ForwardIdTest {
         HexFormat.of().formatHex(marked, 19, marked.length));
     assertEquals(Optional.of(ID), CommandCodec.forwardIdOf(marked));
     assertEquals(Optional.empty(), CommandCodec.forwardIdOf(plain));
-    assertEquals(FeatureLevel.FORWARD_IDS, CommandCodec.decodeStamped(marked).featureLevel());
   }
 
   /** Otherwise a client's repeat counts as another request with the same idempotency key. */

@@ -131,7 +131,7 @@ class FullHistoryTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("slow")
-  void abortedTransactionsUseNoHistoryFromTheirLevelOn(boolean spares) {
+  void abortedTransactionsUseNoHistoryUnlessTheirPreparesAreFromAnOldLog(boolean spares) {
     long from = keep(HistoryKeeps.VALUES);
     log.apply(put("a", "1"));
     abort(2_000, spares);
@@ -169,7 +169,7 @@ class FullHistoryTest {
   void aCommitHasOneOrderOfChangesWhetherOrNotItsLocksWereReloaded() {
     List<Transaction.Op> puts =
         IntStream.range(0, 20).<Transaction.Op>mapToObj(i -> put("k" + i, "")).toList();
-    var prepare = new TransactionStep.Prepare(new AttemptId(1, 1, 1, -1, 1), puts, 0, true, true);
+    var prepare = new TransactionStep.Prepare(new AttemptId(1, 1, 1, -1, 1), puts, 0, true);
     List<List<String>> orders = new ArrayList<>();
     keep(HistoryKeeps.VALUES);
     for (Runnable between : List.<Runnable>of(() -> {}, machine::reload)) {
@@ -208,7 +208,7 @@ class FullHistoryTest {
         IntStream.range(1, 512)
             .<Transaction.Op>mapToObj(i -> put("{k}" + i, "", new Condition.Present()))
             .toList();
-    var prepare = new TransactionStep.Prepare(new AttemptId(1, 1, 1, -1, 1), puts, 0, true, spares);
+    var prepare = new TransactionStep.Prepare(new AttemptId(1, 1, 1, -1, 1), puts, 0, spares);
     for (int i = 0; i < count; i++) {
       log.apply(prepare);
       log.apply(new TransactionStep.Finish(prepare.attempt(), prepare.hash(), Tickets.NONE));

@@ -4,7 +4,6 @@ import static dev.kvorum.kvnode.shard.machine.ScriptedLog.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.raft.Entry;
@@ -30,12 +29,13 @@ class LifetimePropertyTest {
   private static final long LEFT_OUT = 10_000;
   private static final int KEYS = 40;
 
+  /** A log of 0.6.0 has dates without a history. */
   @ParameterizedTest
-  @ValueSource(ints = {FeatureLevel.LOGGED_DATES, FeatureLevel.DATE_HISTORIES})
-  void noKeyEndsEarlyAndEachHasItsExactLifeOnceAllGapsAreCounted(int level) {
+  @ValueSource(booleans = {false, true})
+  void noKeyEndsEarlyAndEachHasItsExactLifeOnceAllGapsAreCounted(boolean keepsHistory) {
     for (long seed = 1; seed <= 60; seed++) {
       try {
-        new Run(seed, level).run();
+        new Run(seed, keepsHistory).run();
       } catch (AssertionError e) {
         throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
       }
@@ -58,15 +58,15 @@ class LifetimePropertyTest {
     private boolean isDateAgreed = true;
     private long shards;
 
-    private final int level;
+    private final boolean keepsHistory;
 
     /** How far the nodes' date is behind the true one. */
     private long behindMillis;
 
     private DateJumps remembered = DateJumps.NONE;
 
-    Run(long seed, int level) {
-      this.level = level;
+    Run(long seed, boolean keepsHistory) {
+      this.keepsHistory = keepsHistory;
       random = new SplittableRandom(seed);
       for (HashRange range : HashRange.even(4)) {
         var log = new ScriptedLog(node.begin(ShardState.begin(++shards, range, 1)));
@@ -110,7 +110,7 @@ class LifetimePropertyTest {
      * outage, which has to count. No return does, so the run dismisses what stays undecided.
      */
     private void mayStepBackAndReturn() {
-      if (level < FeatureLevel.DATE_HISTORIES) {
+      if (!keepsHistory) {
         return;
       }
       countAll();
@@ -252,7 +252,7 @@ class LifetimePropertyTest {
     private void logDate(long shard) {
       var agreed = new AgreedDate(date - behindMillis, remembered, LIMIT);
       TimeCommand command =
-          isDateAgreed && level >= FeatureLevel.DATE_HISTORIES
+          isDateAgreed && keepsHistory
               ? new TimeCommand.LogDateWithHistory(agreed, 2)
               : new TimeCommand.LogDate(Optional.of(agreed).filter(_ -> isDateAgreed), 2);
       apply(shard, logs.get(shard).append(command));

@@ -173,16 +173,6 @@ class LockingTest {
   }
 
   @Test
-  void eachEntryWithADeadlineNeedsItsFeatureLevel() {
-    var check = new Check(bytes("a"), new Condition.Untouched(1, 2));
-
-    for (var each :
-        List.of(prepare(1, check), transaction(check), transaction(check, delete("b")))) {
-      assertEquals(FeatureLevel.DEADLINE_CHECKS, each.featureLevel());
-    }
-  }
-
-  @Test
   void aRefusalForALockIsNotRememberedForTheRepeat() {
     Prepare prepare = prepare(1, put("a", "1"));
     log.apply(prepare);
@@ -329,7 +319,7 @@ class LockingTest {
     for (TransactionStep step : steps) {
       byte[] encoded = StepCodec.encode(step);
       assertArrayEquals(encoded, StepCodec.encode(StepCodec.decode(encoded)));
-      assertEquals(4, machine.featureLevel(encoded));
+      assertEquals(FeatureLevel.OLDEST, machine.featureLevel(encoded));
       assertThrows(
           IllegalArgumentException.class,
           () -> machine.featureLevel(Arrays.copyOf(encoded, encoded.length - 1)));
@@ -343,7 +333,7 @@ class LockingTest {
   }
 
   private static Prepare prepare(long number, Op... operations) {
-    return new Prepare(attempt(number), List.of(operations), ROOM, true, false);
+    return new Prepare(attempt(number), List.of(operations), ROOM, false);
   }
 
   private static Decide decide(Prepare prepare, Outcome.Prepared prepared, Op last) {

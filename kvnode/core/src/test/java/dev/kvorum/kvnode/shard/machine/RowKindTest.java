@@ -95,7 +95,7 @@ class RowKindTest {
       case IDEMPOTENCY_KEY -> log.append(named(key, put(key, "v")));
       case WRITER -> log.append(with(writer(id, 1), put(key, "v")));
       case LOCKS ->
-          log.append(new TransactionStep.Prepare(attempt, List.of(put(key, "v")), 0, true, false));
+          log.append(new TransactionStep.Prepare(attempt, List.of(put(key, "v")), 0, false));
       case DECISION -> log.append(new TransactionStep.Resolve(attempt));
       case FENCE -> log.append(new TransactionStep.Forget(List.of(attempt)));
       case CHANGED_VALUE -> log.append(put(key, "v".repeat(1_000)));

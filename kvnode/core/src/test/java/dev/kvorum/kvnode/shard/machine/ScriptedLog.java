@@ -163,7 +163,9 @@ public final class ScriptedLog {
 
   /** The removal of expired keys. */
   Entry appendExpire(int rowsMax) {
-    return append(CommandCodec.expire(rowsMax));
+    byte[] command = CommandCodec.cleanUp(rowsMax);
+    command[1 + Long.BYTES] = 5; // the operation that 0.2.0 has logged
+    return append(command);
   }
 
   WriteResult expire(int rowsMax) {

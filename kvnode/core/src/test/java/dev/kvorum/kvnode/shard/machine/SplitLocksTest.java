@@ -27,7 +27,7 @@ class SplitLocksTest {
     var log = new ScriptedLog(parent);
     var low = put(SplitAndMergeTest.keyIn(LOWER, 0), "v");
     var high = put(SplitAndMergeTest.keyIn(UPPER, 0), "v");
-    log.apply(new TransactionStep.Prepare(ATTEMPT, List.of(low, high), 0, true, false));
+    log.apply(new TransactionStep.Prepare(ATTEMPT, List.of(low, high), 0, false));
     byte[] lockOfChild =
         parent.transactions().locks().all().stream()
             .filter(locks -> UPPER.contains(locks.hash()))

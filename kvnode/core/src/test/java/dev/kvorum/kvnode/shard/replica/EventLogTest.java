@@ -178,8 +178,8 @@ class EventLogTest {
         group.sent.stream()
             .filter(Message.SnapshotChunk.class::isInstance)
             .map(Message.SnapshotChunk.class::cast)
-            .findFirst()
-            .orElseThrow()
+            .toList()
+            .getLast()
             .total();
     String size = " bytes=" + bytes + " millis=";
     assertLine("snapshot sent" + shardAndTerm(leader) + " to=" + behind.node + size);

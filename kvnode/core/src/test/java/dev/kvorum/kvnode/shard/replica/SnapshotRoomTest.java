@@ -124,10 +124,10 @@ class SnapshotRoomTest {
     group.delivers = _ -> true;
     group.passMillis(300_000);
     assertEquals(List.of(), behind.snapshots());
-    assertEquals(1, snapshotsSent(), "its leader doesn't read the shard again and again");
+    assertEquals(2, snapshotsSent(), "one with an estimated size, and one with the true size");
     behind.disk.faults().limitCapacity(Long.MAX_VALUE);
     catchUp();
-    assertEquals(2, snapshotsSent());
+    assertEquals(3, snapshotsSent());
   }
 
   @Test
@@ -183,7 +183,7 @@ class SnapshotRoomTest {
     group.delivers = _ -> true;
     group.passMillis(60_000);
     assertTrue(behind.replica.status().applied() < leader.replica.status().applied());
-    assertEquals(1, snapshotsSent(), "its leader doesn't read the shard again and again");
+    assertEquals(2, snapshotsSent(), "one with an estimated size, and one with the true size");
     mayNotBeReplaced = false;
     catchUp();
   }

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.shard.replica;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineStore;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.log.WalOptions;
@@ -221,12 +222,18 @@ public final class TestGroup implements AutoCloseable {
     this.shardLineage = shardLineage;
     this.folder = folder;
     this.limits = limits;
-    map.update(ClusterMap.initialState(record(replicas, replicas, 1)));
+    learnAtFloor(map, record(replicas, replicas, 1));
     shard = map.state().orElseThrow().shardsOf(ClusterState.DEFAULT_KEYSPACE).getFirst();
     for (long node : shard.nodes()) {
       members.add(new Member(node, kind));
     }
     members.forEach(Member::open);
+  }
+
+  /** Gives a map the first state of a cluster, at the lowest feature level that takes writes. */
+  public static void learnAtFloor(ClusterMap map, BootstrapRecord record) {
+    map.update(ClusterMap.initialState(record));
+    map.setEnforcedLevel(FeatureLevel.OLDEST);
   }
 
   public static BootstrapRecord record(int nodes, int replicationFactor, int shards) {

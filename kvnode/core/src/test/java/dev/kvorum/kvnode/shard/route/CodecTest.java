@@ -24,6 +24,7 @@ import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.Counters;
 import dev.kvorum.kvnode.shard.machine.DedupeRecord;
+import dev.kvorum.kvnode.shard.machine.LogCommand;
 import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
@@ -166,8 +167,20 @@ class CodecTest {
 
   @Test
   void theRemovalOfExpiredKeysIsTheseBytes() {
-    String bytes = HexFormat.of().formatHex(CommandCodec.expire(500));
-    assertEquals("01" + "00".repeat(8) + "05" + "00".repeat(12) + "f4010000", bytes);
+    String bytes = HexFormat.of().formatHex(CommandCodec.cleanUp(500));
+    assertEquals("01" + "00".repeat(8) + "09" + "00".repeat(12) + "f4010000", bytes);
+  }
+
+  @Test
+  void theRemovalsOfOldLogsAreStillRead() {
+    String plain = "01" + "00".repeat(8) + "05" + "00".repeat(12) + "f4010000";
+
+    assertEquals(
+        new LogCommand.Expire(500, false, 0),
+        CommandCodec.decodeStamped(HexFormat.of().parseHex(plain)));
+    assertEquals(
+        new LogCommand.Expire(500, false, 7),
+        CommandCodec.decodeStamped(HexFormat.of().parseHex(plain + "0700000000000000")));
   }
 
   @Test
@@ -252,7 +265,7 @@ class CodecTest {
         new Kind(
             "deadline-reply",
             DeadlineSamples.replies(),
-            bytes -> ReplyCodec.encodeWithDeadline(ReplyCodec.read(bytes))),
+            bytes -> ReplyCodec.encode(ReplyCodec.read(bytes))),
         new Kind(
             "ttl-if-none-command",
             List.of(CommandCodec.encode(limitedAdd("a", 1)), CommandCodec.encode(limitedAdds())),
@@ -435,9 +448,12 @@ class CodecTest {
 
   private static List<byte[]> projectedRequests() {
     var range = new KeyRange(bytes("u/"), bytes("u0"));
-    var scan = new ScanRequest(range, Direction.FORWARD, Consistency.LINEARIZABLE, 10, 1 << 20);
     return Stream.of(Projection.KEYS, new Projection(Projection.Content.VALUES, 2, bytes("/")))
-        .map(projection -> new ForwardedRequest.Scan(3, 9, scan.with(projection)))
+        .map(
+            each ->
+                new ScanRequest(
+                    range, Direction.FORWARD, Consistency.LINEARIZABLE, 10, 1 << 20, each))
+        .map(scan -> new ForwardedRequest.Scan(3, 9, scan))
         .map(RequestCodec::encode)
         .toList();
   }

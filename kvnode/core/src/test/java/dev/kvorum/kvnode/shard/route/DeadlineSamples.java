@@ -28,7 +28,7 @@ final class DeadlineSamples {
 
   static List<byte[]> replies() {
     return List.of(
-        ReplyCodec.encodeWithDeadline(
+        ReplyCodec.encode(
             new ShardRead.Answered(
                 new Outcome.Found(
                     bytes("v"),

@@ -33,6 +33,7 @@ import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.TestGroup;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -88,7 +89,7 @@ class ForwardHandlerTest {
   }
 
   @Test
-  void aReadHasItsDeadlineOnlyFromItsFeatureLevelOn(@TempDir Path folder) {
+  void aReadHasItsDeadline(@TempDir Path folder) {
     try (var group =
         new TestGroup(folder, 1, EngineUnderTest.MEMORY, ReplicaContext.Limits.DEFAULT)) {
       ForwardHandler handler = handler(group);
@@ -101,21 +102,16 @@ class ForwardHandlerTest {
                   Condition.ALWAYS,
                   Optional.empty()));
       var read = new ForwardedRequest.Read(1, ENOUGH_MILLIS, Consistency.LINEARIZABLE, bytes("k"));
-      for (int level : List.of(FeatureLevel.DEADLINE_CHECKS - 1, FeatureLevel.DEADLINE_CHECKS)) {
-        raiseLevel(group, level);
-        ask(group, handler, write(command));
+      ask(group, handler, write(command));
 
-        var answer = (ShardRead.Answered) ReplyCodec.read(ask(group, handler, read));
+      var answer = (ShardRead.Answered) ReplyCodec.read(ask(group, handler, read));
 
-        assertEquals(
-            level == FeatureLevel.DEADLINE_CHECKS,
-            ((Outcome.Found) answer.outcome()).deadlineMillis().isPresent());
-      }
+      assertTrue(((Outcome.Found) answer.outcome()).deadlineMillis().isPresent());
     }
   }
 
   @Test
-  void aRefusalNamesItsLimitOnlyFromItsFeatureLevelOn(@TempDir Path folder) {
+  void aRefusalNamesItsLimit(@TempDir Path folder) {
     try (var group =
         new TestGroup(folder, 1, EngineUnderTest.MEMORY, ReplicaContext.Limits.DEFAULT)) {
       ForwardHandler handler = handler(group);
@@ -125,24 +121,21 @@ class ForwardHandlerTest {
       while (replica.offer(new PendingRead(PendingRead.Proof.ROUND, deadline, _ -> {}))) {
         // Nothing runs the replica, so its queue fills.
       }
-      for (int level : List.of(FeatureLevel.NAMED_LIMITS - 1, FeatureLevel.NAMED_LIMITS)) {
-        raiseLevel(group, level);
-        var answer = new CompletableFuture<byte[]>();
+      var answer = new CompletableFuture<byte[]>();
 
-        handler.handle(7, write, answer::complete);
+      handler.handle(7, write, answer::complete);
 
-        Limit limit = level == FeatureLevel.NAMED_LIMITS ? Limit.REPLICA_QUEUE : Limit.UNKNOWN;
-        assertEquals(
-            new WriteResult.Ended(new Outcome.Busy(limit)), ReplyCodec.writeEnd(answer.join()));
-      }
+      assertEquals(
+          new WriteResult.Ended(new Outcome.Busy(Limit.REPLICA_QUEUE)),
+          ReplyCodec.writeEnd(answer.join()));
     }
   }
 
   @Test
   void eachKindOfRequestUnderstandsEachLimit() {
-    for (Limit limit : Limit.values()) {
+    for (Limit limit : EnumSet.complementOf(EnumSet.of(Limit.UNKNOWN))) {
       var busy = new Outcome.Busy(limit);
-      byte[] reply = ReplyCodec.encodeWithLimit(busy);
+      byte[] reply = ReplyCodec.encode(busy);
       assertEquals(new WriteResult.Ended(busy), ReplyCodec.writeEnd(reply));
       assertEquals(new ShardRead.Answered(busy), ReplyCodec.read(reply));
       assertEquals(List.of(busy), ReplyCodec.reads(reply));
@@ -151,13 +144,6 @@ class ForwardHandlerTest {
     }
     byte[] ofLaterVersion = {1, 41, 127};
     assertEquals(List.of(new Outcome.Busy(Limit.UNKNOWN)), ReplyCodec.reads(ofLaterVersion));
-  }
-
-  private static void raiseLevel(TestGroup group, int level) {
-    ClusterState before = group.map.state().orElseThrow();
-    List<Long> nodes = before.nodes().stream().map(NodeInfo::id).toList();
-    group.map.update(new RaiseLevel(level, nodes).applyTo(Optional.of(before)).orElseThrow());
-    group.map.setEnforcedLevel(level);
   }
 
   @Test
@@ -186,12 +172,8 @@ class ForwardHandlerTest {
       byte[] newer = good.clone();
       newer[0]++;
       for (byte[] bad :
-          List.of(
-              newer,
-              Arrays.copyOf(good, 12),
-              new byte[0],
-              CommandCodec.expire(1),
-              CommandCodec.cleanUp(1))) {
+          List.of(newer, Arrays.copyOf(good, 12), new byte[0], CommandCodec.cleanUp(1))) {
+
         var write = write(bad);
         assertEquals(
             new WriteResult.Ended(new Outcome.FeatureNotEnabled()),
@@ -213,16 +195,18 @@ class ForwardHandlerTest {
     try (var group =
         new TestGroup(folder, 1, EngineUnderTest.MEMORY, ReplicaContext.Limits.DEFAULT)) {
       ForwardHandler handler = handler(group);
-      byte[] command = CommandCodec.encode(put("k", "v", 5_000));
+      byte[] command =
+          CommandCodec.encode(
+              Command.Put.keepingTtl(bytes("k"), bytes("v"), Condition.ALWAYS, Optional.empty()));
       var write = write(command);
       ClusterState before = group.map.state().orElseThrow();
       List<Long> nodes = before.nodes().stream().map(NodeInfo::id).toList();
-      var raise = new RaiseLevel(FeatureLevel.TTL, nodes);
+      var raise = new RaiseLevel(FeatureLevel.KEPT_TTLS, nodes);
       group.map.update(raise.applyTo(Optional.of(before)).orElseThrow());
       assertEquals(
           new WriteResult.NotLeader(OptionalLong.empty()),
           ReplyCodec.writeEnd(ask(group, handler, write)));
-      group.map.setEnforcedLevel(FeatureLevel.TTL);
+      group.map.setEnforcedLevel(FeatureLevel.KEPT_TTLS);
       assertEquals(
           new WriteResult.Ended(new Outcome.Created(1)),
           ReplyCodec.writeEnd(ask(group, handler, write)));

@@ -44,7 +44,7 @@ class NodeRegistrationTest {
 
   private int requestsOf(boolean isFormed, List<PeerResponse> responses) {
     var map = new ClusterMap();
-    map.update(ClusterMap.initialState(TestGroup.record(3, 3, 1)));
+    TestGroup.learnAtFloor(map, TestGroup.record(3, 3, 1));
     Deque<PeerResponse> left = new ArrayDeque<>(responses);
     peers.script = (_, _) -> left.removeFirst();
     var context =

@@ -5,11 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
-import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.NodeInfo;
-import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.command.Command;
@@ -45,11 +41,7 @@ class NodeWritersTest {
           1);
 
   NodeWritersTest() {
-    ClusterState first = ClusterMap.initialState(TestGroup.record(3, 3, 1));
-    List<Long> nodes = first.nodes().stream().map(NodeInfo::id).toList();
-    map.update(
-        new RaiseLevel(FeatureLevel.WRITERS, nodes).applyTo(Optional.of(first)).orElseThrow());
-    map.setEnforcedLevel(FeatureLevel.WRITERS);
+    TestGroup.learnAtFloor(map, TestGroup.record(3, 3, 1));
   }
 
   @Test

@@ -21,9 +21,9 @@ import dev.kvorum.kvnode.meta.ShardPhase;
 import dev.kvorum.kvnode.meta.ShardSettings;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.shard.machine.Consistency;
-import dev.kvorum.kvnode.shard.machine.Projection;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.SplitAndMergeTest;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
@@ -40,6 +40,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -87,7 +88,7 @@ class RouterRetryTest {
   }
 
   RouterRetryTest() {
-    map.update(ClusterMap.initialState(TestGroup.record(3, 3, 1)));
+    TestGroup.learnAtFloor(map, TestGroup.record(3, 3, 1));
   }
 
   @Test
@@ -139,11 +140,6 @@ class RouterRetryTest {
   }
 
   @Test
-  void readsAreNotGroupedBelowTheirFeatureLevel() {
-    assertEquals(OptionalLong.empty(), router.readGroupOf("default", new byte[] {1}));
-  }
-
-  @Test
   void withoutAPlanANewerMapIsWaitedFor() {
     peers.script =
         (_, request) -> {
@@ -188,11 +184,15 @@ class RouterRetryTest {
   }
 
   @Test
-  void aWriteThatMayBeAppliedAtThePlannedChildIsNotRetried() {
+  void aWriteWithoutAWriterThatMayBeAppliedAtThePlannedChildIsNotRetried() {
     planned();
     peers.script =
         (_, request) -> request.shard() == PARENT ? MOVED : new PeerResponse.Lost("the lane broke");
-    assertEquals(new Outcome.Unknown(), write(10_000));
+    var reading =
+        new Transaction(
+            List.of(new Transaction.Get(bytes(HIGH)), put(HIGH, "v")), Optional.empty());
+
+    assertEquals(new Outcome.Unknown(), router.write("default", reading, in(10_000)));
     assertEquals(2, peers.asked.size());
   }
 
@@ -213,7 +213,7 @@ class RouterRetryTest {
       local.add(group.shard, here.replica);
       peers.script = (_, _) -> new PeerResponse.Replied(read(MISSING));
       var beside = router(here.node, group.map, local);
-      var stale = new Consistency.Stale(java.util.Optional.empty());
+      var stale = new Consistency.Stale(Optional.empty());
       for (Consistency kind : List.of(stale, Consistency.LINEARIZABLE)) {
         peers.asked.clear();
         assertEquals(MISSING, beside.read("default", bytes(HIGH), kind, in(10_000)));
@@ -278,22 +278,13 @@ class RouterRetryTest {
     done();
     peers.script =
         (_, request) ->
-            request.shard() == CHILD ? new PeerResponse.NotTaken("it is down") : rows(LOWER);
+            shardsOf(request).contains(CHILD)
+                ? new PeerResponse.Replied(
+                    ReplyCodec.encode(new ShardScan.Unavailable(List.of(CHILD))))
+                : rows(LOWER);
     assertEquals(
         new ScanResult.Refused(new Outcome.NoLeader()), router.scan("default", ALL, in(200)));
     assertEquals(1, Collections.frequency(peers.shardsAsked, PARENT));
-  }
-
-  /** A node of an older version refuses the request. */
-  @Test
-  void belowItsFeatureLevelNoShardIsAskedForAProjection() {
-    peers.script =
-        (_, request) -> {
-          assertTrue(((ForwardedRequest.Scan) request).request().projection().isAll());
-          return rows(HashRange.ALL);
-        };
-    assertTrue(
-        router.scan("default", ALL.with(Projection.KEYS), in(10_000)) instanceof ScanResult.Page);
   }
 
   @Test
@@ -303,10 +294,10 @@ class RouterRetryTest {
           if (map.state().orElseThrow().version() == 1) {
             done();
           }
-          return rows(request.shard() == PARENT ? LOWER : UPPER);
+          return rows(shardsOf(request).contains(CHILD) ? HashRange.ALL : LOWER);
         };
     assertTrue(router.scan("default", ALL, in(10_000)) instanceof ScanResult.Page);
-    assertEquals(3, peers.shardsAsked.size());
+    assertEquals(2, peers.asked.size());
     assertEquals(List.of(1L, 1L, 0L), counted(retryStats));
   }
 
@@ -324,7 +315,7 @@ class RouterRetryTest {
     done();
     peers.script =
         (_, request) -> {
-          if (request.shard() == CHILD) {
+          if (shardsOf(request).contains(CHILD)) {
             merged();
             return new PeerResponse.NotTaken("it isn't here any more");
           }
@@ -434,6 +425,10 @@ class RouterRetryTest {
 
   private static List<Long> counted(RetryStats retryStats) {
     return List.of(retryStats.requests(), retryStats.retried(), retryStats.failures());
+  }
+
+  private static List<Long> shardsOf(ForwardedRequest scan) {
+    return ((ForwardedRequest.Scan) scan).shards();
   }
 
   private static PeerResponse rows(HashRange covered) {

@@ -10,18 +10,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.ComparisonCommand;
 import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
-import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.StepCompleted;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -68,7 +67,7 @@ class RouterTest {
   }
 
   RouterTest() {
-    map.update(ClusterMap.initialState(TestGroup.record(3, 3, 1)));
+    TestGroup.learnAtFloor(map, TestGroup.record(3, 3, 1));
   }
 
   @Test
@@ -103,9 +102,10 @@ class RouterTest {
   }
 
   @Test
-  void aLostWriteIsUnknownAndNeverTriedAgain() {
+  void aLostWriteWithoutAWriterIsUnknownAndNeverTriedAgain() {
     peers.script = (_, _) -> new PeerResponse.Lost("the lane broke");
-    assertEquals(new Outcome.Unknown(), write());
+
+    assertEquals(new Outcome.Unknown(), writeWithoutWriter());
     assertEquals(1, peers.asked.size());
   }
 
@@ -170,10 +170,7 @@ class RouterTest {
    */
   @Test
   void aMovedLineOfALostGroupStaysUnknownWhenItsNewShardRefusesIt() {
-    map.setEnforcedLevel(FeatureLevel.NEWEST);
-    map.update(
-        new RaiseLevel(FeatureLevel.NEWEST, List.of(100L, 101L, 102L))
-            .next(map.state().orElseThrow()));
+
     var onlyFirst = new Outcome.GroupWritten(List.of(new Outcome.Created(1), Outcome.NOT_DONE));
     peers.script =
         (_, _) ->
@@ -201,7 +198,8 @@ class RouterTest {
   @Test
   void aWriteWhoseAnswerCannotBeReadIsUnknownToo() {
     peers.script = (_, _) -> new PeerResponse.Replied(new byte[] {2, 1});
-    assertEquals(new Outcome.Unknown(), write());
+
+    assertEquals(new Outcome.Unknown(), writeWithoutWriter());
     assertEquals(1, peers.asked.size());
   }
 
@@ -234,7 +232,7 @@ class RouterTest {
   @Test
   void busyIsReturnedAtOnce() {
     peers.script = (_, _) -> new PeerResponse.Busy();
-    assertEquals(new Outcome.Busy(Limit.PEER_QUEUE), write());
+    assertEquals(new Outcome.Busy(Limit.PEER_QUEUE), writeWithoutWriter());
     assertEquals(new Outcome.Busy(Limit.PEER_QUEUE), read());
     assertEquals(2, peers.asked.size());
   }
@@ -485,6 +483,12 @@ class RouterTest {
 
   private Outcome.OfWrite write(long millis) {
     return router.write("default", put("k", "v"), in(millis));
+  }
+
+  /** A repeat could not return what it has read, so {@link NodeWriters} leaves it as it is. */
+  private Outcome.OfWrite writeWithoutWriter() {
+    List<Transaction.Op> operations = List.of(new Transaction.Get(bytes("k")), put("k", "v"));
+    return router.write("default", new Transaction(operations, Optional.empty()), in(10_000));
   }
 
   private Outcome.OfWrite writeOnce(long millis) {

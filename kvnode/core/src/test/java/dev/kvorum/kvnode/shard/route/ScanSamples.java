@@ -20,10 +20,12 @@ final class ScanSamples {
   private ScanSamples() {}
 
   static List<byte[]> scanGroupRequests() {
-    var scan =
-        new ScanRequest(
-            KeyRange.prefix(bytes("k")), Direction.FORWARD, Consistency.LINEARIZABLE, 10, 1 << 20);
-    return Stream.of(scan, scan.with(Projection.KEYS))
+    KeyRange range = KeyRange.prefix(bytes("k"));
+    return Stream.of(Projection.ALL, Projection.KEYS)
+        .map(
+            each ->
+                new ScanRequest(
+                    range, Direction.FORWARD, Consistency.LINEARIZABLE, 10, 1 << 20, each))
         .map(each -> RequestCodec.encode(new ForwardedRequest.Scan(List.of(3L, 7L), 9, each)))
         .toList();
   }

@@ -121,7 +121,15 @@ class ScannerTest {
 
   @Test
   void aPageThatEndsInAFolderSkipsItOnlyIfItHasARowOfIt() {
-    ScanRequest listing = SOME.with(new Projection(Projection.Content.SIZES, 0, bytes("/")));
+    var folders = new Projection(Projection.Content.SIZES, 0, bytes("/"));
+    var listing =
+        new ScanRequest(
+            SOME.range(),
+            SOME.direction(),
+            SOME.consistency(),
+            SOME.rowsMax(),
+            SOME.bytesMax(),
+            folders);
     for (String live : List.of("a", "m/1")) {
       var page =
           (ScanResult.Page)

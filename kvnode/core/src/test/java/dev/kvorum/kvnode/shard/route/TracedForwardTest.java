@@ -4,14 +4,9 @@ import static dev.kvorum.kvnode.shard.machine.ScriptedLog.bytes;
 import static dev.kvorum.kvnode.shard.replica.FakeClock.MILLI;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.kvorum.kvnode.engine.EngineUnderTest;
-import dev.kvorum.kvnode.log.FeatureLevel;
-import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.NodeInfo;
-import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.shard.machine.Consistency;
@@ -22,7 +17,6 @@ import dev.kvorum.kvnode.shard.replica.TestGroup;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
@@ -63,7 +57,6 @@ class TracedForwardTest {
 
   @Test
   void theNetworkShowsInTheForwardAndTheOtherEngineInTheMiddleOfIt() {
-    raiseLevel();
     long sent = group.clock.nanos();
 
     PeerResponse response = send(READ, this::overSlowNetwork);
@@ -75,22 +68,6 @@ class TracedForwardTest {
             new Stage(
                 Stage.Kind.READ_INDEX, sent + 20 * MILLI, sent + 20 * MILLI, "proof=none leader=0"),
             new Stage(Stage.Kind.ENGINE, sent + 20 * MILLI, sent + 27 * MILLI, "")),
-        trace.stages());
-  }
-
-  @Test
-  void belowLevelThreeThePlainRequestGoes() {
-    long sent = group.clock.nanos();
-
-    send(
-        READ,
-        request -> {
-          assertFalse(TraceCodec.isTracedRequest(request));
-          return overSlowNetwork(request);
-        });
-
-    assertEquals(
-        List.of(new Stage(Stage.Kind.FORWARD, sent, sent + 47 * MILLI, "node=0 includes=remote")),
         trace.stages());
   }
 
@@ -143,16 +120,8 @@ class TracedForwardTest {
     return new PeerResponse.Replied(replies.getFirst());
   }
 
-  private void raiseLevel() {
-    ClusterState before = group.map.state().orElseThrow();
-    List<Long> nodes = before.nodes().stream().map(NodeInfo::id).toList();
-    var raise = new RaiseLevel(FeatureLevel.TRACES, nodes);
-    group.map.update(raise.applyTo(Optional.of(before)).orElseThrow());
-    group.map.setEnforcedLevel(FeatureLevel.TRACES);
-  }
-
   private PeerResponse send(byte[] request, Function<byte[], PeerResponse> exchange) {
     var forward = new TracedForward(trace, here, group.leader().node, group.clock.nanos());
-    return forward.end(exchange.apply(forward.wrap(request)));
+    return forward.end(exchange.apply(TraceCodec.wrap(request)));
   }
 }

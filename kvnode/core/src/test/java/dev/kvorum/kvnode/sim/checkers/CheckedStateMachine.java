@@ -132,8 +132,8 @@ public record CheckedStateMachine(
     return switch (entry.kind()) {
       case NOOP, MEMBERSHIP, SHARD -> FeatureLevel.OLDEST;
       case COMMAND ->
-          machine.keyValues().isPresent()
-              ? CommandCodec.decodeStamped(entry.data()).featureLevel() // also a leader's own
+          machine.keyValues().isPresent() && !CommandCodec.isProposal(entry.data())
+              ? FeatureLevel.OLDEST // a leader's own
               : machine.featureLevel(entry.data());
     };
   }

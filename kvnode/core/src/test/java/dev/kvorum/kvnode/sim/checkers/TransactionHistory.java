@@ -163,7 +163,6 @@ public final class TransactionHistory {
     long highest = highestPrepared.merge(prepare.attempt(), hash, Math::max);
     SimFailure.check(
         !prepares.add(prepare.attempt() + " " + hash)
-            || !prepare.waits()
             || prepare.attempt().serialParts() == AttemptId.BY_AGE
             || hash == highest,
         "an attempt waits only above its locks",

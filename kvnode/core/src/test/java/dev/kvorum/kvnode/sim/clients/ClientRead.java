@@ -76,8 +76,7 @@ final class ClientRead {
   private static void readTogether(List<ClientRead> reads, int bytesMax, KeyValueStore store) {
     Map<OptionalLong, List<ClientRead>> groups = new LinkedHashMap<>();
     for (ClientRead read : reads) {
-      OptionalLong group =
-          store.readGroupOf(ClusterState.DEFAULT_KEYSPACE, SimClient.bytes(read.key));
+      OptionalLong group = store.groupOf(ClusterState.DEFAULT_KEYSPACE, SimClient.bytes(read.key));
       groups.computeIfAbsent(group, _ -> new ArrayList<>()).add(read);
     }
     groups.forEach(

@@ -289,7 +289,7 @@ public final class LeaderlessClient {
   }
 
   private static boolean mayGroup(KeyValueStore store, List<String> keys) {
-    return store.readGroupOf(LeaderlessClients.NAME, SimClient.bytes(keys.getFirst())).isPresent();
+    return store.groupOf(LeaderlessClients.NAME, SimClient.bytes(keys.getFirst())).isPresent();
   }
 
   private void count(String what, List<? extends Outcome> outcomes, Class<?> success) {

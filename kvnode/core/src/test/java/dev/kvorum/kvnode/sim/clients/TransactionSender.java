@@ -96,7 +96,7 @@ record TransactionSender(SimContext context, List<SimNode> nodes, SplittableRand
     byte[] bytes = SimClient.bytes(key);
     ask(
         (store, deadline) ->
-            isGroup && store.readGroupOf(ClusterState.DEFAULT_KEYSPACE, bytes).isPresent()
+            isGroup && store.groupOf(ClusterState.DEFAULT_KEYSPACE, bytes).isPresent()
                 ? store
                     .readGroup(ClusterState.DEFAULT_KEYSPACE, ReadGroup.of(bytes), deadline)
                     .getFirst()

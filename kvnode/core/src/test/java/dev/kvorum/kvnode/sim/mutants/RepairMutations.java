@@ -59,11 +59,12 @@ final class RepairMutations {
   }
 
   static Mutation sendsOnlyAsLeader() {
+    ClassDesc none = ClassDesc.of("java.util.OptionalLong");
     return Mutation.skips(
         "shard.replica.OutgoingSnapshots",
         "maySend",
-        "meta.ClusterMap.allows",
-        CodeBuilder::iconst_0);
+        "meta.ClusterMap.nodeOf",
+        code -> code.invokestatic(none, "empty", MethodTypeDesc.of(none)));
   }
 
   static Mutation givesUpUnasked() {

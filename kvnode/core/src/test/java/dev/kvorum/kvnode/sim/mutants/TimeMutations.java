@@ -58,7 +58,10 @@ final class TimeMutations {
   }
 
   static Mutation forgetsStepsBack() {
-    return Mutation.returns("shard.replica.DateSchedule", "keepsHistory", false);
+    return new Mutation(
+        "shard.machine.TimeState",
+        "keepingHistory",
+        new Mutation.Change.Body(code -> code.aload(0).areturn()));
   }
 
   static Mutation readsBeforeTheGapCounts() {

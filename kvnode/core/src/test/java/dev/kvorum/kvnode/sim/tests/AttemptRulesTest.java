@@ -60,7 +60,7 @@ class AttemptRulesTest {
         HashRange.even(6).stream().limit(2).map(half -> SplitAndMergeTest.keyIn(half, 0)).toList();
     List<Transaction.Op> puts = keys.stream().<Transaction.Op>map(key -> put(key, "v")).toList();
     var prepared =
-        (Outcome.Prepared) await(send(new TransactionStep.Prepare(attempt, puts, 0, true, true)));
+        (Outcome.Prepared) await(send(new TransactionStep.Prepare(attempt, puts, 0, true)));
     SortedMap<Integer, Long> tickets = new TreeMap<>();
     puts.forEach(each -> tickets.put(PartitionKey.hash(each.key()), prepared.ticket()));
     cluster.reshard(6);
@@ -125,7 +125,7 @@ class AttemptRulesTest {
   }
 
   private List<Outcome> prepare(AttemptId attempt, String key) {
-    return send(new TransactionStep.Prepare(attempt, List.of(put(key, "v")), 0, true, true));
+    return send(new TransactionStep.Prepare(attempt, List.of(put(key, "v")), 0, true));
   }
 
   /** Sends a step as a coordinator does; the list gets the answer. */

@@ -50,7 +50,7 @@ class LockedNeighboursTest {
     cluster.raiseLevel();
     List<Transaction.Op> puts =
         Stream.of("A", "B", "C").<Transaction.Op>map(key -> Commands.put(key, "never")).toList();
-    var step = new TransactionStep.Prepare(new AttemptId(42, 1, 1, -1, 60), puts, 0, true, true);
+    var step = new TransactionStep.Prepare(new AttemptId(42, 1, 1, -1, 60), puts, 0, true);
     List<StepResult> results = new ArrayList<>();
     SimNode node = cluster.node(0);
     node.serveAdmin(

@@ -176,13 +176,14 @@ class SplitErrorsTest {
   /** Version 0.5.0 writes no record, so a start has to learn it from the engines. */
   @ParameterizedTest
   @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-  void aSplitThatTheLastReleaseHasBegunLosesNothing(boolean failsParent, boolean failsChild)
+  void aSplitWithoutARecordLosesNothing(boolean failsParent, boolean failsChild)
       throws IOException {
     begin(new SplittingCluster(3, EngineKind.ROCKSDB));
     List<SimNode> two = splitWithoutOneNode();
     two.forEach(cluster::kill);
     for (SimNode node : two) {
       split.eraseDependencies(node);
+      split.lowerSavedLevel(node);
       if (failsParent) {
         split.makeUnreadable(node, split.parent);
       }

@@ -2,13 +2,20 @@ package dev.kvorum.kvnode.sim.tests;
 
 import static dev.kvorum.kvnode.sim.tests.Commands.put;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.transfer.TransferringEngine;
+import dev.kvorum.kvnode.log.ChecksummedJson.ChecksumStatus;
+import dev.kvorum.kvnode.log.DataFiles;
 import dev.kvorum.kvnode.log.Dependency;
 import dev.kvorum.kvnode.log.Wal;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.FormedCluster;
+import dev.kvorum.kvnode.meta.MetaFile;
+import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -24,6 +31,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** A cluster with one shard, whose split a test can stop half way. */
@@ -140,6 +148,18 @@ final class SplittingCluster implements AutoCloseable {
       wal.dependencies().keySet().forEach(id -> wal.setDependency(id, Optional.empty(), () -> {}));
       while (wal.doWork(0) > 0) {}
     }
+  }
+
+  /** Makes the map on a stopped node's disk an older one, with the feature level of 0.5.0. */
+  void lowerSavedLevel(SimNode node) throws IOException {
+    var file =
+        new MetaFile<>(
+            node.disk(), DataFiles.CLUSTER_MAP, ClusterState.class, Set.of(ChecksumStatus.WHOLE));
+    ClusterState saved = FormedCluster.atLevel(file.read().orElseThrow(), 5);
+    String older =
+        new String(MetaJson.encode(saved), UTF_8)
+            .replaceFirst("\"version\":\\d+", "\"version\":" + (saved.version() - 1));
+    file.write(MetaJson.decode(older.getBytes(UTF_8), ClusterState.class));
   }
 
   static NodeHealth healthOf(SimNode node) {

@@ -463,7 +463,7 @@ class TransactionRulesTest {
   private void lock(Transaction.Op operation, int serialParts) {
     var step =
         new TransactionStep.Prepare(
-            new AttemptId(42, 1, 1, -1, serialParts), List.of(operation), 0, true, true);
+            new AttemptId(42, 1, 1, -1, serialParts), List.of(operation), 0, true);
     List<StepResult> results = new ArrayList<>();
     SimNode node = cluster.node(0);
     node.serveAdmin(

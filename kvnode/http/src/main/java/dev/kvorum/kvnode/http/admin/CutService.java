@@ -118,7 +118,7 @@ final class CutService {
       case NO_SUCH_KEYSPACE -> ProblemType.KEYSPACE_NOT_FOUND;
       case LEADERLESS -> ProblemType.NEEDS_RAFT;
       case NO_RENEWALS -> ProblemType.HISTORY_OFF;
-      case LEVEL_TOO_LOW -> ProblemType.NOT_AVAILABLE;
+
       case IN_USE -> ProblemType.CUT_IN_USE;
       case UNAVAILABLE -> ProblemType.NO_LEADER;
     };

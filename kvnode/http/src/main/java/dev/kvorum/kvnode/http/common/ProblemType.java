@@ -14,9 +14,7 @@ public enum ProblemType {
   BAD_HEADER(Status.BAD_REQUEST_400, "A header has a bad value"),
   BAD_CURSOR(Status.BAD_REQUEST_400, "This is no cursor of this keyspace"),
   BAD_BODY(Status.BAD_REQUEST_400, "The body cannot be read"),
-  SEVERAL_PARTITIONS(
-      Status.BAD_REQUEST_400,
-      "Until the upgrade is finished, an atomic batch has keys of one partition only"),
+
   NEEDS_RAFT(Status.BAD_REQUEST_400, "This needs a keyspace with mode raft"),
   UNAUTHENTICATED(Status.UNAUTHORIZED_401, "The request has no valid credential"),
   FORBIDDEN(Status.FORBIDDEN_403, "The user lacks a right"),

@@ -14,7 +14,6 @@ import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
 import dev.kvorum.kvnode.http.usage.RequestUsage;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.shard.machine.command.RequestId;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
@@ -92,17 +91,13 @@ final class AtomicBatches {
       // As for a single request, the time starts when the body has arrived.
       long began = System.nanoTime();
       HttpResponse response =
-          write(keyspace, transaction, body, format, began + WaitBudget.restNanos(timeout));
+          write(keyspace, transaction, format, began + WaitBudget.restNanos(timeout));
       return slowRequests.check(request, keyspace, transaction.key(), began, response);
     }
   }
 
   private HttpResponse write(
-      String keyspace,
-      Transaction transaction,
-      BatchBody body,
-      LineFormat format,
-      long deadlineNanos) {
+      String keyspace, Transaction transaction, LineFormat format, long deadlineNanos) {
     AtomicAnswers.Reservation memory = answers.new Reservation();
     boolean isStreamed = false;
     try {
@@ -114,7 +109,7 @@ final class AtomicBatches {
       List<HttpResponse.Whole> responses = responses(transaction.operations(), outcome);
       RequestUsage.current().transactionEnded(transaction, responses);
       if (!(outcome instanceof Outcome.OfTransaction judged)) {
-        return notJudged(outcome, transaction, body);
+        return OutcomeResponses.of(outcome);
       }
       if (judged instanceof Outcome.Committed
           && transaction.operationCount() <= WHOLE_LINES_MAX
@@ -152,20 +147,6 @@ final class AtomicBatches {
       responses.add(OutcomeResponses.ofOperation(own, operations.get(i)));
     }
     return responses;
-  }
-
-  private static HttpResponse notJudged(Outcome outcome, Transaction transaction, BatchBody body) {
-    if (outcome instanceof Outcome.FeatureNotEnabled
-        && !transaction.isInOnePartition()
-        && transaction.featureLevel() == FeatureLevel.CROSS_SHARD_TRANSACTIONS) {
-      throw body.refusal(
-          ProblemType.SEVERAL_PARTITIONS,
-          transaction.firstInOtherPartition().orElseThrow(),
-          "Its key is in another partition than the first one, which needs the upgrade to be"
-              + " finished: 'kv upgrade' shows what is missing. Keys with the same text in braces"
-              + " share a partition, such as {u7}/name and {u7}/mail.");
-    }
-    return OutcomeResponses.of(outcome);
   }
 
   private static HttpResponse whole(HttpResponse.Streamed response) {

@@ -13,7 +13,7 @@ final class BatchGroups {
 
   /**
    * @param kind a group is refused as a whole, so it has one kind of write: deletions are accepted
-   *     while disk space is short, and puts below the feature level of adds
+   *     while disk space is short
    * @param keepsTtl whether its puts keep their TTLs, which needs a higher level than other puts
    */
   private record Target(long shard, Class<?> kind, boolean keepsTtl) {}
@@ -81,7 +81,7 @@ final class BatchGroups {
   /** Empty if the line has to be carried out alone. */
   private Optional<Target> target(BatchLine line) {
     if (line.isRead() && reads == BatchGroup.Kind.READS) {
-      return target(operations.readGroupOf(line.key()), line, BatchLine.Get.class);
+      return target(operations.groupOf(line.key()), line, BatchLine.Get.class);
     }
     if (!(line instanceof BatchLine.Write write)
         || write.command() instanceof Command.Touch

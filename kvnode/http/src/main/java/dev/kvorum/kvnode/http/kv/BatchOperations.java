@@ -77,7 +77,7 @@ record BatchOperations(
   private Outcome.OfRead read(byte[] key, long deadlineNanos) {
     return patience == LockPatience.SHORT
             && !store.isLeaderless(keyspace)
-            && readGroupOf(key).isPresent()
+            && groupOf(key).isPresent()
         ? store.readGroup(keyspace, ReadGroup.of(key), deadlineNanos).getFirst()
         : store.read(keyspace, key, Consistency.LINEARIZABLE, deadlineNanos);
   }
@@ -101,10 +101,6 @@ record BatchOperations(
   /** The group of a key, as {@link KeyValueStore#groupOf}. */
   OptionalLong groupOf(byte[] key) {
     return store.groupOf(keyspace, key);
-  }
-
-  OptionalLong readGroupOf(byte[] key) {
-    return store.readGroupOf(keyspace, key);
   }
 
   /**

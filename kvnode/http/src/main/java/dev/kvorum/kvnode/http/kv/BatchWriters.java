@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.http.kv;
 
 import dev.kvorum.kvnode.engine.HashedKey;
 import dev.kvorum.kvnode.http.common.ProblemType;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
@@ -17,19 +16,14 @@ record BatchWriters(KeyValueStore store, Supplier<Optional<ClusterState>> cluste
 
   /**
    * Why a keyspace takes no writer. Clients then send the batch without one, so the status of the
-   * whole request has to say it. Neither reason can arise later: a keyspace keeps its mode, and the
-   * feature level never falls.
+   * whole request has to say it. The reason can't arise later: a keyspace keeps its mode.
    */
   Optional<Outcome.Refusal> refusal(String keyspace) {
-    Optional<ClusterState> state = cluster.get();
-    if (state.isEmpty()) {
+    if (cluster.get().isEmpty()) {
       return Optional.of(new Outcome.NotAMember());
     }
-    if (store.isLeaderless(keyspace)) {
-      return Optional.of(new Outcome.NeedsRaft(keyspace));
-    }
-    return state.get().level() < FeatureLevel.WRITERS
-        ? Optional.of(new Outcome.FeatureNotEnabled())
+    return store.isLeaderless(keyspace)
+        ? Optional.of(new Outcome.NeedsRaft(keyspace))
         : Optional.empty();
   }
 

@@ -12,8 +12,7 @@ import io.helidon.http.ServerRequestHeaders;
 import java.util.OptionalLong;
 
 /**
- * The end of a key's life as a client reads it, and names it in {@code ifDeadline}. It asks by a
- * header, as older nodes reject an unknown parameter.
+ * The end of a key's life as a client reads it, and names it in {@code ifDeadline}.
  *
  * <pre>{@code
  * curl -i -H 'Kvorum-Want-Deadline: true' http://127.0.0.1:8081/kv/default/session
@@ -33,14 +32,9 @@ final class KeyDeadline {
     return headers.contains(WANTED) && headers.get(WANTED).get().equalsIgnoreCase("true");
   }
 
-  /**
-   * A client that gets these headers relies on all nodes to take {@code ifDeadline} and {@code
-   * ttl=keep}, so each header waits for its feature level.
-   */
+  /** A client that gets {@link #KEEPS_TTL} relies on all nodes to take {@code ttl=keep}. */
   static HttpResponse.Whole addTo(HttpResponse.Whole response, Outcome.Found found, int level) {
-    if (level < FeatureLevel.DEADLINE_CHECKS) {
-      return response;
-    }
+
     return withDeadline(
         level < FeatureLevel.KEPT_TTLS ? response : response.with(KEEPS_TTL), found);
   }

@@ -171,7 +171,7 @@ public final class KvService implements Gate.Guarded {
       ServerRequest request) {
     HttpResponse.Whole response = OutcomeResponses.ofRead(outcome, preconditions);
     if (outcome instanceof Outcome.Found found && KeyDeadline.isWanted(request.headers())) {
-      int level = cluster.get().map(ClusterState::level).orElse(FeatureLevel.FIRST);
+      int level = cluster.get().map(ClusterState::level).orElse(FeatureLevel.OLDEST);
       response = KeyDeadline.addTo(response, found, level);
     }
     if (type.isPresent() && response.status() == Status.OK_200) {

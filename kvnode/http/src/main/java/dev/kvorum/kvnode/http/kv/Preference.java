@@ -5,8 +5,8 @@ import io.helidon.http.HeaderNames;
 import io.helidon.webserver.http.ServerRequest;
 
 /**
- * What a client may ask for in the header {@code Prefer} (RFC 7240). Older nodes ignore a new
- * preference, but would reject a new parameter.
+ * What a client may ask for in the header {@code Prefer} (RFC 7240). A node ignores an unknown
+ * preference, but rejects an unknown parameter.
  */
 enum Preference {
   RESUMABLE_LIST("resumable-list"),

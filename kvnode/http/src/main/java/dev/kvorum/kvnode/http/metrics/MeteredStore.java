@@ -45,11 +45,6 @@ public record MeteredStore(KeyValueStore store, Metrics metrics) implements KeyV
   }
 
   @Override
-  public OptionalLong readGroupOf(String keyspace, byte[] key) {
-    return store.readGroupOf(keyspace, key);
-  }
-
-  @Override
   public List<Outcome.OfRead> readGroup(String keyspace, ReadGroup group, long deadlineNanos) {
     List<Outcome.OfRead> outcomes = store.readGroup(keyspace, group, deadlineNanos);
     if (store.isLeaderless(keyspace)) {

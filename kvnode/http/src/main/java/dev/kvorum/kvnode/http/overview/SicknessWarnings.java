@@ -73,10 +73,7 @@ record SicknessWarnings(Overview overview, Runbook runbook) {
     return switch (damaged.repair()) {
       case AUTOMATIC, REQUESTED ->
           runbook.readLog("The node rebuilds its data from the others. Check its disk.", node);
-      case UPGRADE_UNFINISHED ->
-          Step.of(
-              "Finish the upgrade, so that the node can rebuild its data.",
-              runbook.kv("upgrade finish"));
+
       case TURNED_OFF -> byHand("Its setting auto-repair is off.", node, damaged);
       case TOO_OFTEN ->
           byHand(

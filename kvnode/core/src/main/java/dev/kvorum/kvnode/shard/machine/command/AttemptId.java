@@ -9,8 +9,8 @@ import java.util.Comparator;
  * @param run differs for each start of that node
  * @param number rises with each attempt of that node, and with its clock
  * @param homeHash the highest hash of the transaction. Its shard, the home, decides
- * @param serialParts how many parts it prepares one after the other; 1 or {@link #BY_AGE} if it
- *     prepares all at once
+ * @param serialParts how many parts it prepares one after the other; {@link #BY_AGE} if it prepares
+ *     all at once
  */
 public record AttemptId(long node, int run, long number, int homeHash, int serialParts)
     implements Comparable<AttemptId> {

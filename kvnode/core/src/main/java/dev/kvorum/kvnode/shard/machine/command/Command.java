@@ -32,28 +32,15 @@ public sealed interface Command extends Proposal permits Command.Write, Transact
 
   @Override
   default int featureLevel() {
-    int level =
-        switch (this) {
-          case Put put when put.keepsTtl() -> FeatureLevel.KEPT_TTLS;
-          case Put put -> put.ttlMillis().isEmpty() ? FeatureLevel.FIRST : FeatureLevel.TTL;
-          case Delete _ -> FeatureLevel.FIRST;
-          case Touch _ -> FeatureLevel.TTL;
-          case Add add -> add.ttlIfNone() ? FeatureLevel.TTL_IF_NONE : FeatureLevel.ADD;
-          case Transaction transaction when !transaction.isInOnePartition() ->
-              Math.max(
-                  FeatureLevel.CROSS_SHARD_TRANSACTIONS, featureLevel(transaction.operations()));
-          case Transaction transaction ->
-              Math.max(FeatureLevel.TRANSACTIONS, featureLevel(transaction.operations()));
-          case WriteGroup group ->
-              Math.max(FeatureLevel.WRITE_GROUPS, featureLevel(group.writes()));
-        };
-    return requestId().orElse(null) instanceof WriterRequest
-        ? Math.max(level, FeatureLevel.WRITERS)
-        : level;
+    return switch (this) {
+      case Write write -> featureLevelOf(write);
+      case Transaction transaction -> featureLevel(transaction.operations());
+      case WriteGroup group -> featureLevel(group.writes());
+    };
   }
 
   static int featureLevel(List<? extends Transaction.Op> operations) {
-    int level = FeatureLevel.FIRST;
+    int level = FeatureLevel.OLDEST;
     for (Transaction.Op each : operations) {
       level = Math.max(level, featureLevelOf(each));
     }
@@ -61,13 +48,9 @@ public sealed interface Command extends Proposal permits Command.Write, Transact
   }
 
   private static int featureLevelOf(Transaction.Op operation) {
-    if (operation instanceof Put put && put.keepsTtl()) {
-      return FeatureLevel.KEPT_TTLS;
-    }
-    if (operation.checksDeadline()) {
-      return FeatureLevel.DEADLINE_CHECKS;
-    }
-    return operation instanceof Add add ? add.featureLevel() : FeatureLevel.FIRST;
+    return operation instanceof Put put && put.keepsTtl()
+        ? FeatureLevel.KEPT_TTLS
+        : FeatureLevel.OLDEST;
   }
 
   /** Whether a repeat is applied once and gets the same outcome as the first. */

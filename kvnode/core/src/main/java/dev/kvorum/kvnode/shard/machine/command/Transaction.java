@@ -5,7 +5,6 @@ import dev.kvorum.kvnode.meta.PartitionKey;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 
 /**
@@ -101,18 +100,14 @@ public record Transaction(List<Op> operations, Optional<RequestId> requestId) im
   }
 
   public boolean isInOnePartition() {
-    return firstInOtherPartition().isEmpty();
-  }
 
-  /** The index of the first operation whose key is in another partition than the first key. */
-  public OptionalInt firstInOtherPartition() {
     int first = PartitionKey.hash(operations.getFirst().key());
     for (int i = 1; i < operations.size(); i++) {
       if (PartitionKey.hash(operations.get(i).key()) != first) {
-        return OptionalInt.of(i);
+        return false;
       }
     }
-    return OptionalInt.empty();
+    return true;
   }
 
   /** Not if it has gets: a repeat after its own writes would find what they have left. */

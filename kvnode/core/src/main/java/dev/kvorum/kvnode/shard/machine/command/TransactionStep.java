@@ -1,6 +1,5 @@
 package dev.kvorum.kvnode.shard.machine.command;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.PartitionKey;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
@@ -15,7 +14,7 @@ import java.util.function.Predicate;
 public sealed interface TransactionStep extends Proposal {
   @Override
   default int featureLevel() {
-    return Math.max(FeatureLevel.CROSS_SHARD_TRANSACTIONS, Command.featureLevel(operations()));
+    return Command.featureLevel(operations());
   }
 
   /** The operations that it judges. */
@@ -37,28 +36,17 @@ public sealed interface TransactionStep extends Proposal {
    * Judges the operations of a shard other than the home, and locks their keys.
    *
    * @param readBytesMax of the values of its gets
-   * @param waits whether it may wait for a lock (safety rule T9)
-   * @param sparesHistory whether the limit of the history leaves out the versions that it reserves
+   * @param sparesHistory whether the limit of the history leaves out the versions that it reserves;
+   *     false only in a log of 0.4.0
    */
   record Prepare(
-      AttemptId attempt,
-      List<Transaction.Op> operations,
-      int readBytesMax,
-      boolean waits,
-      boolean sparesHistory)
+      AttemptId attempt, List<Transaction.Op> operations, int readBytesMax, boolean sparesHistory)
       implements TransactionStep {
     public Prepare {
       operations = List.copyOf(operations);
       if (operations.isEmpty()) {
         throw new IllegalArgumentException("a part without operations");
       }
-    }
-
-    @Override
-    public int featureLevel() {
-      return Math.max(
-          TransactionStep.super.featureLevel(),
-          sparesHistory ? FeatureLevel.WAITING_BY_AGE : FeatureLevel.FIRST);
     }
 
     @Override
@@ -129,11 +117,6 @@ public sealed interface TransactionStep extends Proposal {
   record MergeFences(int hash, List<Long> nodes) implements TransactionStep {
     public MergeFences {
       nodes = List.copyOf(nodes);
-    }
-
-    @Override
-    public int featureLevel() {
-      return FeatureLevel.COMMON_FENCES;
     }
   }
 

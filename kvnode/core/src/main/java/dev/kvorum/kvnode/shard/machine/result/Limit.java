@@ -155,7 +155,7 @@ public enum Limit {
       "Send the write again on a new connection, a little later or to another node."),
   UNKNOWN(
       0,
-      "Another node has too much to do. Nodes tell each other which limit is reached only after the upgrade is finished.",
+      "Another node has too much to do, and has not said which limit it has reached.",
       "Send the request again a little later.");
 
   private final int number;

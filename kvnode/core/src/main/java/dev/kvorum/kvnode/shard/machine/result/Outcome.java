@@ -190,7 +190,7 @@ public sealed interface Outcome {
   /** This node belongs to no cluster, so it can't know where the key is. */
   record NotAMember() implements Refusal {}
 
-  /** Not all nodes know this command: some run an older version, or have until lately. */
+  /** Not all nodes know this command: the upgrade of the cluster is not finished. */
   record FeatureNotEnabled() implements Refusal {}
 
   record NoSuchKeyspace() implements Refusal {}

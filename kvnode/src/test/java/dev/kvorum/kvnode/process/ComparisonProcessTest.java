@@ -8,7 +8,7 @@ import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.Typed;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.node.ValueDamage;
 import dev.kvorum.kvnode.shard.machine.SplitAndMergeTest;
 import java.io.IOException;

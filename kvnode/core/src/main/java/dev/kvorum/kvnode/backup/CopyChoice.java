@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.backup;
 
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.heap.HeapBudget;
-import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.meta.HistoryKeeps;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.raft.LogPosition;

@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceValidation;
+import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.backup;
 
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.replica.WriteHold;
 import dev.kvorum.kvnode.shard.replica.WriteHold.Purpose;
 import dev.kvorum.kvnode.shard.route.NodeContext;

@@ -2,13 +2,13 @@ package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.meta.ChooseSurvivors;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.Recoveries;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardLoss;
-import dev.kvorum.kvnode.meta.ShardPhase;
 import dev.kvorum.kvnode.meta.Survivor;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardPhase;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,10 +2,10 @@ package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.LossCommand;
-import dev.kvorum.kvnode.meta.NodeInfo;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.ShardLoss;
 import dev.kvorum.kvnode.meta.Survivor;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

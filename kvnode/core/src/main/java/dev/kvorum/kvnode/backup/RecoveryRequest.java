@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.backup;
 
-import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Recoveries.Source;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.FillPosition;
 import dev.kvorum.kvnode.shard.machine.StepCodec;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;

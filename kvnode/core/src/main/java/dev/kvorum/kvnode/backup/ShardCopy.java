@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.backup;
 
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 
 /**
  * The keys of some hashes on one disk, as {@link CopyChoice} sees them. Manifests have it as JSON

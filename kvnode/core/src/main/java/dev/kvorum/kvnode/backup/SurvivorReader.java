@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.backup.SurvivorReport.Condition;
-import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.Recoveries;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.nodes.NodeHealth;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.hosting.LocalSurvivors;
 import dev.kvorum.kvnode.shard.hosting.LocalSurvivors.Stage;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;

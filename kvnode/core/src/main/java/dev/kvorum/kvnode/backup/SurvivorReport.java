@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.backup;
 
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import dev.kvorum.kvnode.shard.replica.LogEnd;

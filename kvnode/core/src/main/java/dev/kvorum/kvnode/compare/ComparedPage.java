@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.View;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.EngineKeys;
 import dev.kvorum.kvnode.shard.machine.RowKind;
 import dev.kvorum.kvnode.shard.machine.ShardState;

@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.compare;
 
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.ShardComparison;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.meta.ShardPhase;
+import dev.kvorum.kvnode.meta.shards.ShardComparison;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardPhase;
 import dev.kvorum.kvnode.meta.status.ComparisonSummary;
 import java.time.Duration;
 import java.util.Comparator;

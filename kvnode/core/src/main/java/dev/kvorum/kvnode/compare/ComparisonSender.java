@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.compare;
 
-import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.shard.route.DeadlineWatch;
 import dev.kvorum.kvnode.shard.route.NodeContext;

@@ -4,10 +4,10 @@ import static java.util.stream.Collectors.groupingBy;
 
 import dev.kvorum.kvnode.compare.ComparisonReply.Page;
 import dev.kvorum.kvnode.compare.ComparisonReply.Pair;
-import dev.kvorum.kvnode.meta.DifferingKey;
-import dev.kvorum.kvnode.meta.Placement;
-import dev.kvorum.kvnode.meta.ShardComparison;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.DifferingKey;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardComparison;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RowKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.IntendedRole;
-import dev.kvorum.kvnode.meta.Placement;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.IntendedRole;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

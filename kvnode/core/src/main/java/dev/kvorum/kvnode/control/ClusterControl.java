@@ -2,12 +2,12 @@ package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.backup.BackupControl;
 import dev.kvorum.kvnode.health.KnownHealth;
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.MetaCommand;
-import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.RequestRefusal;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.overview.OverviewSource;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaJson;
-import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.PendingRequest;

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.control;
 
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.MetaJson;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.PendingRequest;

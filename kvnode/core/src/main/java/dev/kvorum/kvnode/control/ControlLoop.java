@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.control;
 
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.balance.BalancerLimits;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.shard.replica.Contradictions;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 

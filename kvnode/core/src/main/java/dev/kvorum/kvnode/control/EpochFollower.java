@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.control;
 
-import dev.kvorum.kvnode.meta.ClusterMap;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RegisterCommand;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.replica.Contradictions;

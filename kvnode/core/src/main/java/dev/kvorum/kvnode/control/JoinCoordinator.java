@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.control;
 
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeJoined;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.peer.PeerIdentity;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.Peers;

@@ -2,8 +2,8 @@ package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.control.NodeReport.ShardReport;
 import dev.kvorum.kvnode.meta.MetaJson;
-import dev.kvorum.kvnode.meta.Placement;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.shard.route.DeadlineWatch;
 import dev.kvorum.kvnode.shard.route.NodeContext;

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.control;
 
-import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.BalancerStep;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import java.time.Duration;

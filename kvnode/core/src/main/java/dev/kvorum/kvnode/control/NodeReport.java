@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.control;
 
-import dev.kvorum.kvnode.meta.NodeCapacity;
-import dev.kvorum.kvnode.meta.OmittedIfDefault;
 import dev.kvorum.kvnode.meta.OperationImpact;
-import dev.kvorum.kvnode.meta.UnwrittenShard;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.LeaderlessReport;
+import dev.kvorum.kvnode.meta.json.OmittedIfDefault;
+import dev.kvorum.kvnode.meta.nodes.NodeCapacity;
+import dev.kvorum.kvnode.meta.shards.UnwrittenShard;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

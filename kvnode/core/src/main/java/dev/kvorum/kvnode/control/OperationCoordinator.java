@@ -1,10 +1,8 @@
 package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.control.ObservedCluster.ShardSummary;
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaJson;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.Balancer;
 import dev.kvorum.kvnode.meta.balance.BalancerLimits;
 import dev.kvorum.kvnode.meta.balance.BalancerPlan;
@@ -13,6 +11,8 @@ import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;

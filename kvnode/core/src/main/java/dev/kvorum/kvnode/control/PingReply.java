@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.health.DateReport;
 import dev.kvorum.kvnode.meta.MetaJson;
-import dev.kvorum.kvnode.meta.NodeHealth;
+import dev.kvorum.kvnode.meta.nodes.NodeHealth;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.shard.route.DeadlineWatch;
 import dev.kvorum.kvnode.shard.route.NodeContext;

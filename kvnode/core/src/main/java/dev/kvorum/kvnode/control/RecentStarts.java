@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.control;
 
-import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

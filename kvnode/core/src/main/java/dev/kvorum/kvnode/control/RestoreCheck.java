@@ -10,7 +10,7 @@ import dev.kvorum.kvnode.meta.NextIds;
 import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.meta.RestoreGuard;
 import dev.kvorum.kvnode.meta.RestoreGuardCommand;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

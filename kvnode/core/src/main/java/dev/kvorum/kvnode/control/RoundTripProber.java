@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.control;
 import dev.kvorum.kvnode.health.ClusterClock;
 import dev.kvorum.kvnode.health.HealthMonitor;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.peer.PeerNetwork;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.PendingRequest;

@@ -1,11 +1,11 @@
 package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
-import dev.kvorum.kvnode.meta.NodeCapacity;
-import dev.kvorum.kvnode.meta.Placement;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.balance.NodeRoom;
+import dev.kvorum.kvnode.meta.nodes.NodeCapacity;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.Map;
 import java.util.Optional;
 

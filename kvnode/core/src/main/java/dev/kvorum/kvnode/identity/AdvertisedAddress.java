@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.identity;
 import dev.kvorum.kvnode.config.HostText;
 import dev.kvorum.kvnode.config.NodeConfig;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;

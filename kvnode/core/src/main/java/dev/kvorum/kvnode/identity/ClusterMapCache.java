@@ -4,7 +4,7 @@ import dev.kvorum.kvnode.log.ChecksummedJson.ChecksumStatus;
 import dev.kvorum.kvnode.log.DataFiles;
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.MetaFile;
+import dev.kvorum.kvnode.meta.map.MetaFile;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;

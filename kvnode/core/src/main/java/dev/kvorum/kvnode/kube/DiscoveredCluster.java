@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.kube;
 
-import dev.kvorum.kvnode.meta.BootstrapRecord;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord;
 import java.util.List;
 import java.util.Optional;
 

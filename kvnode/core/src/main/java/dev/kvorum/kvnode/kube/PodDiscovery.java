@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.kube;
 
-import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.MetaJson;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.system.RestartingTask;
 import java.lang.System.Logger.Level;

@@ -1,5 +1,10 @@
 package dev.kvorum.kvnode.meta;
 
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.ShardChange;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardPhase;
+import dev.kvorum.kvnode.meta.shards.ShardTiles;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -10,6 +10,14 @@ import dev.kvorum.kvnode.meta.FinishedOperation.End;
 import dev.kvorum.kvnode.meta.Operation.Merge;
 import dev.kvorum.kvnode.meta.Operation.Move;
 import dev.kvorum.kvnode.meta.Operation.Reshard;
+import dev.kvorum.kvnode.meta.json.NodeIdJson;
+import dev.kvorum.kvnode.meta.json.OmittedIfDefault;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.StopPermit;
+import dev.kvorum.kvnode.meta.nodes.Topology;
+import dev.kvorum.kvnode.meta.shards.ShardChange;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardPhase;
 import dev.kvorum.kvnode.raft.Invariant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +30,7 @@ import java.util.stream.Stream;
 
 /**
  * Everything that meta knows: a value, changed only by {@link MetaCommand}s in the order of its
- * log. Its lookups walk lists, so requests use {@link ClusterMap}.
+ * log. Its lookups walk lists, so requests use {@link dev.kvorum.kvnode.meta.map.ClusterMap}.
  *
  * @param version counts the changes; of two states of one cluster the higher is the newer
  * @param shards by id, with planned and absorbed ones

@@ -1,5 +1,8 @@
 package dev.kvorum.kvnode.meta;
 
+import dev.kvorum.kvnode.meta.shards.DifferingKey;
+import dev.kvorum.kvnode.meta.shards.ShardComparison;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.List;
 import java.util.function.UnaryOperator;
 

@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.meta;
 
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.meta.json.OmittedIfDefault;
+import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import java.util.regex.Pattern;
 
 /**
@@ -48,7 +50,7 @@ public record Keyspace(
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,62}");
 
   /** The keyspace that a cluster is formed with. */
-  static Keyspace first(String name, EngineKind engine, int replicationFactor, int shards) {
+  public static Keyspace first(String name, EngineKind engine, int replicationFactor, int shards) {
     return new Keyspace(
         name,
         engine,

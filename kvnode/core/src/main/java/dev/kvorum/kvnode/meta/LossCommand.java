@@ -3,6 +3,12 @@ package dev.kvorum.kvnode.meta;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import dev.kvorum.kvnode.meta.FinishedOperation.End;
+import dev.kvorum.kvnode.meta.json.NodeIdJson;
+import dev.kvorum.kvnode.meta.json.OmittedIfDefault;
+import dev.kvorum.kvnode.meta.shards.ShardChange;
+import dev.kvorum.kvnode.meta.shards.ShardComparison;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardPhase;
 import java.util.List;
 import java.util.Set;
 

@@ -3,6 +3,12 @@ package dev.kvorum.kvnode.meta;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import dev.kvorum.kvnode.meta.Operation.Move;
+import dev.kvorum.kvnode.meta.json.NodeIdJson;
+import dev.kvorum.kvnode.meta.shards.DeletionBounds;
+import dev.kvorum.kvnode.meta.shards.IntendedRole;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardChange;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.Optional;
 
 /**

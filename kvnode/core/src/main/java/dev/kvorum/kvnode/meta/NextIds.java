@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.meta;
 
 import dev.kvorum.kvnode.leaderless.Version;
+import dev.kvorum.kvnode.meta.json.OmittedIfDefault;
 
 /**
  * The next ids to give out; none is given out twice (safety rule 2).
@@ -29,7 +30,7 @@ public record NextIds(
   /** A shard needs more than a year for these at 100,000 writes a second. */
   private static final long VERSIONS_OF_UNKNOWN_TIME = 1L << 42;
 
-  NextIds(long replica, long shard, long operation) {
+  public NextIds(long replica, long shard, long operation) {
     this(replica, shard, operation, 0, 0, 0, 0);
   }
 

@@ -3,6 +3,10 @@ package dev.kvorum.kvnode.meta;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.json.NodeIdJson;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.NodeState;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 

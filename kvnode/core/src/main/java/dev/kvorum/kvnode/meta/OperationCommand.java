@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.meta;
 import dev.kvorum.kvnode.meta.FinishedOperation.End;
 import dev.kvorum.kvnode.meta.Operation.Move;
 import dev.kvorum.kvnode.meta.Operation.Reshard;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.Optional;
 
 /** Commands that begin, abort and end operations. */

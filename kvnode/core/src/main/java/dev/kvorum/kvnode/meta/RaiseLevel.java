@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.meta;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.json.NodeIdJson;
 import java.util.List;
 
 /**

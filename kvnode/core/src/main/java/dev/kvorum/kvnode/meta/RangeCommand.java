@@ -1,6 +1,12 @@
 package dev.kvorum.kvnode.meta;
 
 import dev.kvorum.kvnode.meta.Operation.Merge;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.IntendedRole;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardChange;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardPhase;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.meta;
 
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

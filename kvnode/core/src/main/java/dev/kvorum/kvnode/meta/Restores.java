@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.meta;
 
 import static dev.kvorum.kvnode.meta.RequestRefusal.refuseAsConflict;
 
+import dev.kvorum.kvnode.meta.json.OmittedIfDefault;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -44,7 +45,7 @@ public record Restores(
     }
   }
 
-  static Restores awaiting(String name) {
+  public static Restores awaiting(String name) {
     return new Restores(List.of(), List.of(), 0, name);
   }
 

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.meta;
 
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;

@@ -2,6 +2,13 @@ package dev.kvorum.kvnode.meta;
 
 import static dev.kvorum.kvnode.meta.RequestRefusal.refuseAsConflict;
 
+import dev.kvorum.kvnode.meta.nodes.NodeHealth;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
+import dev.kvorum.kvnode.meta.shards.IntendedRole;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardChange;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardPhase;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

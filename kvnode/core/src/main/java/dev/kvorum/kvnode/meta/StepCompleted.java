@@ -1,6 +1,11 @@
 package dev.kvorum.kvnode.meta;
 
 import dev.kvorum.kvnode.meta.Operation.Merge;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.ShardChange;
+import dev.kvorum.kvnode.meta.shards.ShardComparison;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardPhase;
 
 /**
  * The replicas of a shard have carried out what its epoch asked for, and the next step may be

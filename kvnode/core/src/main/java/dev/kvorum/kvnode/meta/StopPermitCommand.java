@@ -2,6 +2,8 @@ package dev.kvorum.kvnode.meta;
 
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import dev.kvorum.kvnode.meta.json.NodeIdJson;
+import dev.kvorum.kvnode.meta.nodes.StopPermit;
 import java.util.List;
 
 /** The permit to stop a node: one in the cluster at a time (safety rule 18). */

@@ -1,8 +1,6 @@
 /**
  * The desired state of the cluster, as shard 0 replicates it: its nodes, keyspaces and shards, and
- * the operations that change them. Pure except for {@link dev.kvorum.kvnode.meta.ClusterMap}, the
- * node's own copy of the newest state, and {@link dev.kvorum.kvnode.meta.MetaFile}, which keeps it
- * on the node's disk.
+ * the operations that change them. Pure.
  *
  * <p>{@link dev.kvorum.kvnode.meta.MetaCommand}s go in, {@link
  * dev.kvorum.kvnode.meta.ClusterState}s come out. Meta has only the desired state of a shard
@@ -12,8 +10,8 @@
  * <h2>How a shard changes</h2>
  *
  * <ol>
- *   <li>A command raises the shard's epoch and sets its {@link dev.kvorum.kvnode.meta.ShardChange},
- *       the one step of this epoch.
+ *   <li>A command raises the shard's epoch and sets its {@link
+ *       dev.kvorum.kvnode.meta.shards.ShardChange}, the one step of this epoch.
  *   <li>The shard's leader carries it out through the shard's own log, which refuses an epoch that
  *       is not above its last.
  *   <li>{@link dev.kvorum.kvnode.meta.StepCompleted} records that it is done. Before that no other
@@ -21,6 +19,16 @@
  *       only a step that can't be carried out any more is taken back, by the next epoch.
  * </ol>
  *
- * <p>The package {@code balance} decides which step is next.
+ * <h2>The packages below this one</h2>
+ *
+ * <ul>
+ *   <li>{@code shards} and {@code nodes} have the parts of the state that stand alone.
+ *   <li>{@code map} has a node's own copy of the newest state.
+ *   <li>{@code balance} decides which step is next, and {@code status} sums a state up for people.
+ *   <li>{@code json} has the conventions of the stored text.
+ * </ul>
+ *
+ * <p>The commands stay beside the state, so that no other package can call the methods by which
+ * they change it.
  */
 package dev.kvorum.kvnode.meta;

@@ -2,10 +2,10 @@ package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.control.JoinClient;
 import dev.kvorum.kvnode.kube.PodDiscovery;
-import dev.kvorum.kvnode.meta.BootstrapRecord;
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.ReplicaLimit;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
+import dev.kvorum.kvnode.meta.map.ReplicaLimit;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;

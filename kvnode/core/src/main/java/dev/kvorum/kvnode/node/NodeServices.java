@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.control.JoinQueue;
 import dev.kvorum.kvnode.health.ClusterClock;
-import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.peer.PeerIdentity;
 import dev.kvorum.kvnode.peer.PeerNetwork;
 import dev.kvorum.kvnode.peer.RequestHandler;

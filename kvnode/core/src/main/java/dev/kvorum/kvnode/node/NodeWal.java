@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.log.WalDamagedException;
 import dev.kvorum.kvnode.log.WalListener;
 import dev.kvorum.kvnode.log.WalOptions;
-import dev.kvorum.kvnode.meta.NodeHealth;
+import dev.kvorum.kvnode.meta.nodes.NodeHealth;
 import dev.kvorum.kvnode.shard.hosting.RepairPolicy;
 import java.io.IOException;
 import java.util.Optional;

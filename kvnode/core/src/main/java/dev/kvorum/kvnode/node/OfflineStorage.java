@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.hosting.HostingScope;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;

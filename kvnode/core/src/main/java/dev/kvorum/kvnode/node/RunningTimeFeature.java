@@ -5,7 +5,7 @@ import dev.kvorum.kvnode.identity.DiskMembership;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.PeerTimes;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.peer.RunningTimes;
 import java.io.IOException;
 import java.time.Duration;

@@ -17,7 +17,7 @@ import dev.kvorum.kvnode.log.DataDirectoryCopy;
 import dev.kvorum.kvnode.log.DataDirectoryException;
 import dev.kvorum.kvnode.log.WalDamagedException;
 import dev.kvorum.kvnode.meta.Keyspace;
-import dev.kvorum.kvnode.meta.NodeHealth;
+import dev.kvorum.kvnode.meta.nodes.NodeHealth;
 import dev.kvorum.kvnode.text.PrintableText;
 import java.io.IOException;
 import java.io.UncheckedIOException;

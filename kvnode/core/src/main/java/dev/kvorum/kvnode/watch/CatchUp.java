@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.watch;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.fair.FairPool;
 import dev.kvorum.kvnode.fair.Requester;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;

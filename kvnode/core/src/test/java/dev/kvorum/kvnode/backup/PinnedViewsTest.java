@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.memory.MemoryStore;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;

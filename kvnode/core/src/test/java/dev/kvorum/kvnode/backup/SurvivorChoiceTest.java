@@ -3,8 +3,8 @@ package dev.kvorum.kvnode.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.backup.RecoveryPlan.Candidate;
-import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Survivor;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.shard.replica.LogEnd;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.compare;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.PeerResponseHandler;
 import dev.kvorum.kvnode.peer.PendingRequest;

@@ -3,13 +3,13 @@ package dev.kvorum.kvnode.compare;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.meta.BootstrapRecord;
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.ComparisonCommand;
 import dev.kvorum.kvnode.meta.ComparisonCommand.Attempt;
 import dev.kvorum.kvnode.meta.MemberCommand;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

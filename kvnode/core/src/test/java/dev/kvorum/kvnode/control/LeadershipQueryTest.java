@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.control.NodeReport.MemberReport;
 import dev.kvorum.kvnode.control.NodeReport.ShardReport;
-import dev.kvorum.kvnode.meta.ClusterMap;
-import dev.kvorum.kvnode.meta.NodeCapacity;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
+import dev.kvorum.kvnode.meta.nodes.NodeCapacity;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.replica.TestGroup;
 import dev.kvorum.kvnode.shard.route.TransferChoice.Leadership;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.health.DateReport;
-import dev.kvorum.kvnode.meta.NodeHealth;
+import dev.kvorum.kvnode.meta.nodes.NodeHealth;
 import dev.kvorum.kvnode.shard.machine.DateJumps;
 import java.util.HexFormat;
 import java.util.Optional;

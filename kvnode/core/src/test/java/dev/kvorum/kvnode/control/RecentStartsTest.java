@@ -2,8 +2,8 @@ package dev.kvorum.kvnode.control;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.kvorum.kvnode.meta.NodeInfo;
-import dev.kvorum.kvnode.meta.NodeState;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.NodeState;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

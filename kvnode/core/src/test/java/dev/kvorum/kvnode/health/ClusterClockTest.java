@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.shard.machine.DateJumps;
 import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.replica.FakeClock;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.meta.BootstrapRecord;
-import dev.kvorum.kvnode.meta.BootstrapRecord.Member;
 import dev.kvorum.kvnode.meta.MetaJson;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord.Member;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;

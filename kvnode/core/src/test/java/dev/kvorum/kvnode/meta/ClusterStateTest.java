@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import dev.kvorum.kvnode.meta.MetaCommand.Form;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeBooted;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
+import dev.kvorum.kvnode.meta.map.InitialStateTest;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,13 +17,13 @@ import org.junit.jupiter.api.Test;
 class ClusterStateTest {
 
   private static final long NODE = -1;
-  private final ClusterState formed = InitialState.of(InitialStateTest.record(3, 3, 4));
+  private final ClusterState formed = ClusterMap.initialState(InitialStateTest.record(3, 3, 4));
 
   @Test
   void onlyTheFirstStateOfALogCounts() {
     Optional<ClusterState> state = new Form(formed).applyTo(Optional.empty());
     assertEquals(Optional.of(formed), state);
-    var other = InitialState.of(InitialStateTest.record(1, 1, 1));
+    var other = ClusterMap.initialState(InitialStateTest.record(1, 1, 1));
     assertSame(state, new Form(other).applyTo(state));
     assertSame(state, new Form(formed).applyTo(state));
   }

@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.meta;
 
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
 

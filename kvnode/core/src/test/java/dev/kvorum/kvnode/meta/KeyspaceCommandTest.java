@@ -18,6 +18,8 @@ import dev.kvorum.kvnode.meta.KeyspaceStep.FreeName;
 import dev.kvorum.kvnode.meta.KeyspaceStep.MarkFull;
 import dev.kvorum.kvnode.meta.KeyspaceStep.Purge;
 import dev.kvorum.kvnode.meta.OperationCommand.WantShards;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

@@ -14,6 +14,9 @@ import dev.kvorum.kvnode.meta.OperationCommand.Abort;
 import dev.kvorum.kvnode.meta.OperationCommand.Finish;
 import dev.kvorum.kvnode.meta.OperationCommand.WantShards;
 import dev.kvorum.kvnode.meta.RangeCommand.BeginSplit;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.IntendedRole;
+import dev.kvorum.kvnode.meta.shards.Placement;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

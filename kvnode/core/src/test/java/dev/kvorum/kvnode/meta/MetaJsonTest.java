@@ -11,6 +11,15 @@ import dev.kvorum.kvnode.access.Right;
 import dev.kvorum.kvnode.access.StoredToken;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
+import dev.kvorum.kvnode.meta.map.InitialStateTest;
+import dev.kvorum.kvnode.meta.nodes.Topology;
+import dev.kvorum.kvnode.meta.shards.DeletionBounds;
+import dev.kvorum.kvnode.meta.shards.DifferingKey;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
+import dev.kvorum.kvnode.meta.shards.ShardComparison;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -143,7 +152,7 @@ class MetaJsonTest {
 
   /** The files hold the texts that clusters have stored since the first feature level. */
   private static ClusterState atFirstLevel(int nodes, int replicationFactor, int shards) {
-    return InitialState.of(InitialStateTest.record(nodes, replicationFactor, shards))
+    return ClusterMap.initialState(InitialStateTest.record(nodes, replicationFactor, shards))
         .withLevel(FeatureLevel.FIRST);
   }
 

@@ -12,6 +12,9 @@ import dev.kvorum.kvnode.meta.NodeCommand.NodeRevived;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeUndrained;
 import dev.kvorum.kvnode.meta.StopPermitCommand.EndPermit;
 import dev.kvorum.kvnode.meta.StopPermitCommand.GrantPermit;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.NodeState;
+import dev.kvorum.kvnode.meta.nodes.StopPermit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -13,6 +13,10 @@ import dev.kvorum.kvnode.meta.RangeCommand.BeginMerge;
 import dev.kvorum.kvnode.meta.RangeCommand.BeginSplit;
 import dev.kvorum.kvnode.meta.RangeCommand.Retire;
 import dev.kvorum.kvnode.meta.RangeCommand.Unfreeze;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.ShardChange;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardPhase;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -8,6 +8,8 @@ import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.KeyspaceSelection;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

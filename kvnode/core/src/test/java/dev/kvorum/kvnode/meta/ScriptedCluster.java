@@ -4,6 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import dev.kvorum.kvnode.meta.map.ClusterMap;
+import dev.kvorum.kvnode.meta.map.InitialStateTest;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+
 /** A state of a cluster that tests change by one command after the other. */
 final class ScriptedCluster {
 
@@ -17,7 +22,7 @@ final class ScriptedCluster {
 
   static ScriptedCluster formed(int nodes, int replicationFactor, int shards) {
     return new ScriptedCluster(
-        InitialState.of(InitialStateTest.record(nodes, replicationFactor, shards)));
+        ClusterMap.initialState(InitialStateTest.record(nodes, replicationFactor, shards)));
   }
 
   /** Applies a command, which must change something, and nothing when it is repeated. */

@@ -9,6 +9,8 @@ import dev.kvorum.kvnode.access.Grant;
 import dev.kvorum.kvnode.access.Right;
 import dev.kvorum.kvnode.access.StoredToken;
 import dev.kvorum.kvnode.access.User;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
+import dev.kvorum.kvnode.meta.map.InitialStateTest;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -20,7 +22,8 @@ class UserCommandTest {
   private static final List<Grant> GRANTS =
       List.of(new Grant("default", "a/", List.of(Right.READ)));
 
-  private ClusterState state = InitialState.of(InitialStateTest.record(3, 3, 1)).withLevel(2);
+  private ClusterState state =
+      ClusterMap.initialState(InitialStateTest.record(3, 3, 1)).withLevel(2);
 
   static StoredToken token(int number, long createdAtMillis, long expiresAtMillis) {
     return new StoredToken(

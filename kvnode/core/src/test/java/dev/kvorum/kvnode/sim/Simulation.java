@@ -5,9 +5,9 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
 import dev.kvorum.chaos.history.Recorder;
 import dev.kvorum.kvnode.control.ObservedCluster;
-import dev.kvorum.kvnode.meta.BootstrapRecord;
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.sim.checkers.ChangeSequences;
 import dev.kvorum.kvnode.sim.checkers.ConvergenceChecker;
 import dev.kvorum.kvnode.sim.checkers.ReservationChecker;

@@ -15,7 +15,7 @@ import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.http.common.HttpOptions;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.http;
 
 import dev.kvorum.kvnode.engine.Direction;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;

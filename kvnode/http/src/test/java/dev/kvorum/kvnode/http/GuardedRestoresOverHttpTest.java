@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.http.common.HttpOptions;
-import dev.kvorum.kvnode.meta.Placement;
+import dev.kvorum.kvnode.meta.shards.Placement;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -13,7 +13,7 @@ import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpOptions;
 import dev.kvorum.kvnode.http.common.Json;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.control.ObservedCluster;
-import dev.kvorum.kvnode.meta.NodeCapacity;
-import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
+import dev.kvorum.kvnode.meta.nodes.NodeCapacity;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -9,7 +9,7 @@ import dev.kvorum.kvnode.CapturedLog;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.http.common.HttpOptions;
 import dev.kvorum.kvnode.http.common.HttpTracing;
-import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.EventLog;

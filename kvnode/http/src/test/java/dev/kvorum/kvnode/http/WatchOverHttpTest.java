@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.http.RawConnection.Response;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;

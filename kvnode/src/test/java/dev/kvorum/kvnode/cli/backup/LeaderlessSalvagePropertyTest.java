@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.cli.backup.ScriptedReplica.Write;
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.PartitionKey;
 import dev.kvorum.kvnode.node.NodeEngines;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import dev.kvorum.kvnode.cli.backup.ScriptedReplica.Write;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.engine.memory.MemoryStore;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.cli.Typed;
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.sim.tests.RareDisks;
 import dev.kvorum.kvnode.sim.tests.SalvageHistory;
 import dev.kvorum.kvnode.sim.tests.SalvageHistory.Disk;

@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.cli.admin;
 import dev.kvorum.client.admin.LossInfo;
 import dev.kvorum.client.admin.SurvivorInfo;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.text.ShellWord;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.TextTable;
 import dev.kvorum.kvnode.cli.status.StatusTables;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;

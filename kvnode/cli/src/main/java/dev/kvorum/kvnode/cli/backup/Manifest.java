@@ -19,7 +19,7 @@ import dev.kvorum.kvnode.backup.SalvagedMap;
 import dev.kvorum.kvnode.backup.SalvagedReplica;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.client.route.Murmur3;
 import dev.kvorum.kvnode.cli.format.Row;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;

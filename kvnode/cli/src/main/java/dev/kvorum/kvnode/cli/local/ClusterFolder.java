@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 /** The paths of a local cluster's files. */
 record ClusterFolder(Path data) {
 
-  /** The {@link dev.kvorum.kvnode.meta.BootstrapRecord}. */
+  /** The {@link dev.kvorum.kvnode.meta.map.BootstrapRecord}. */
   Path clusterFile() {
     return data.resolve("cluster.json");
   }

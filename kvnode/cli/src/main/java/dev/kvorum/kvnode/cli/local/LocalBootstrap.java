@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.cli.local;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.DiskFormatter;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.meta.BootstrapRecord;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

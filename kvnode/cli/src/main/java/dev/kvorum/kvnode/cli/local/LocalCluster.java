@@ -7,7 +7,7 @@ import dev.kvorum.kvnode.cli.shell.CredentialVariables;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.status.AdminPorts;
 import dev.kvorum.kvnode.cli.status.AdminResponse;
-import dev.kvorum.kvnode.meta.BootstrapRecord;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

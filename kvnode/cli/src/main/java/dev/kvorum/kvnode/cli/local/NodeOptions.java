@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.cli.local;
 
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.heap.HeapBudget;
-import dev.kvorum.kvnode.meta.ReplicaLimit;
+import dev.kvorum.kvnode.meta.map.ReplicaLimit;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;

@@ -2,9 +2,9 @@ package dev.kvorum.kvnode.cli.local;
 
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.ReplicaLimit;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord;
+import dev.kvorum.kvnode.meta.map.ReplicaLimit;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 

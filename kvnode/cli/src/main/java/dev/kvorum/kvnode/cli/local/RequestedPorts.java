@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.cli.local;
 
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
-import dev.kvorum.kvnode.meta.BootstrapRecord;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord;
 import java.util.Optional;
 
 /** The ports that the options ask for; the others are those of the last run. */

@@ -13,7 +13,7 @@ import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.CutSource;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
 import dev.kvorum.kvnode.watch.WatchCursor;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.meta.BootstrapRecord;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord;
 import dev.kvorum.kvnode.text.ShellWord;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.control.bootstrap;
 
-import dev.kvorum.kvnode.meta.BootstrapRecord;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord;
 import java.util.UUID;
 
 /** The next act of a node with an empty disk, after a look at the others. */

@@ -2,9 +2,9 @@ package dev.kvorum.kvnode.control.bootstrap;
 
 import dev.kvorum.kvnode.log.ChecksummedJson.ChecksumStatus;
 import dev.kvorum.kvnode.log.Disk;
-import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.MetaFile;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord;
+import dev.kvorum.kvnode.meta.map.MetaFile;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import java.io.IOException;
 import java.util.List;

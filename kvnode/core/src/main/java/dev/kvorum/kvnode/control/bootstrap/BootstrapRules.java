@@ -4,7 +4,7 @@ import dev.kvorum.kvnode.control.bootstrap.BootstrapStatus.Empty;
 import dev.kvorum.kvnode.control.bootstrap.BootstrapStatus.Founded;
 import dev.kvorum.kvnode.control.bootstrap.BootstrapStatus.Member;
 import dev.kvorum.kvnode.control.bootstrap.BootstrapStatus.Unusable;
-import dev.kvorum.kvnode.meta.BootstrapRecord;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.peer.PeerIdentity;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.control.bootstrap;
 
-import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.MetaJson;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.control.bootstrap;
 
 import dev.kvorum.kvnode.control.JoinClient;
-import dev.kvorum.kvnode.meta.BootstrapRecord;
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;

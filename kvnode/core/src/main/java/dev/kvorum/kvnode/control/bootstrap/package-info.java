@@ -8,8 +8,9 @@
  *       question changes nothing on the node that answers, so no stranger who reaches the port can
  *       form, change or end anything by it.
  *   <li>The node whose own id answers at the first address writes the {@link
- *       dev.kvorum.kvnode.meta.BootstrapRecord}, once all the others have said in one round that
- *       their disks are empty, that they were told the same, and that they see this node there.
+ *       dev.kvorum.kvnode.meta.map.BootstrapRecord}, once all the others have said in one round
+ *       that their disks are empty, that they were told the same, and that they see this node
+ *       there.
  *   <li>The record is durable on that node before any other hears of it. Each node that it names
  *       gets it as the answer to its next question, from any node that has it, and keeps it, too.
  *   <li>A node that no record names, as its disk was wiped, asks to join ({@link

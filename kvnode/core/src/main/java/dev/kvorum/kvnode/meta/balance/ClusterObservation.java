@@ -1,13 +1,13 @@
 package dev.kvorum.kvnode.meta.balance;
 
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.NodeCapacity;
-import dev.kvorum.kvnode.meta.NodeHealth;
-import dev.kvorum.kvnode.meta.OmittedIfDefault;
 import dev.kvorum.kvnode.meta.OperationImpact;
-import dev.kvorum.kvnode.meta.Placement;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.meta.UnwrittenShard;
+import dev.kvorum.kvnode.meta.json.OmittedIfDefault;
+import dev.kvorum.kvnode.meta.nodes.NodeCapacity;
+import dev.kvorum.kvnode.meta.nodes.NodeHealth;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.UnwrittenShard;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.meta.balance;
 
 import dev.kvorum.kvnode.leaderless.Version;
-import dev.kvorum.kvnode.meta.DeletionBounds;
 import dev.kvorum.kvnode.meta.MemberCommand.SettleDeletions;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.LeaderlessReport;
+import dev.kvorum.kvnode.meta.shards.DeletionBounds;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.List;
 import java.util.Optional;
 

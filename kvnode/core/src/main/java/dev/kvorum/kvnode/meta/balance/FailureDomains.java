@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.meta.balance;
 
-import dev.kvorum.kvnode.meta.NodeInfo;
-import dev.kvorum.kvnode.meta.Topology;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.Topology;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

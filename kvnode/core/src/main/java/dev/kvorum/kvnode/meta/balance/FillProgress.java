@@ -4,9 +4,9 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceStep;
 import dev.kvorum.kvnode.meta.RestoreGuardCommand;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.meta.UnwrittenShard;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.OwnReport;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.UnwrittenShard;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.meta.balance;
 
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

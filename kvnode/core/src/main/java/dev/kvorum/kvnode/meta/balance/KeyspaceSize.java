@@ -2,9 +2,9 @@ package dev.kvorum.kvnode.meta.balance;
 
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
-import dev.kvorum.kvnode.meta.Placement;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.meta.ShardPhase;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardPhase;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;

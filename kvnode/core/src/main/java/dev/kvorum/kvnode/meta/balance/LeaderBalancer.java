@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.meta.balance;
 
-import dev.kvorum.kvnode.meta.NodeInfo;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.meta.balance;
 
-import dev.kvorum.kvnode.meta.Placement;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.meta.balance;
 
-import dev.kvorum.kvnode.meta.NodeHealth;
-import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.Operation;
-import dev.kvorum.kvnode.meta.Placement;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.nodes.NodeHealth;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.meta.balance;
 
-import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.MemberCommand.Release;
-import dev.kvorum.kvnode.meta.Placement;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.IntendedRole;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.Optional;
 
 /**

@@ -1,14 +1,14 @@
 package dev.kvorum.kvnode.meta.balance;
 
 import dev.kvorum.kvnode.meta.FinishedOperation;
-import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.Operation;
 import dev.kvorum.kvnode.meta.Operation.Merge;
 import dev.kvorum.kvnode.meta.Operation.Reshard;
 import dev.kvorum.kvnode.meta.OperationCause;
 import dev.kvorum.kvnode.meta.RangeCommand.BeginMerge;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.ShardBoundaries.Pair;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;

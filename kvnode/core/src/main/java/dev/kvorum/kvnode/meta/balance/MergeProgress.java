@@ -1,12 +1,12 @@
 package dev.kvorum.kvnode.meta.balance;
 
 import dev.kvorum.kvnode.meta.Operation.Merge;
-import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.RangeCommand.Absorb;
 import dev.kvorum.kvnode.meta.RangeCommand.Retire;
 import dev.kvorum.kvnode.meta.RangeCommand.Unfreeze;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.Optional;
 import java.util.OptionalLong;
 

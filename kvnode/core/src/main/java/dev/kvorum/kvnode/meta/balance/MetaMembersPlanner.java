@@ -1,12 +1,12 @@
 package dev.kvorum.kvnode.meta.balance;
 
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.MemberCommand.AddLearner;
 import dev.kvorum.kvnode.meta.MemberCommand.Promote;
-import dev.kvorum.kvnode.meta.NodeInfo;
-import dev.kvorum.kvnode.meta.Placement;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
+import dev.kvorum.kvnode.meta.shards.IntendedRole;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

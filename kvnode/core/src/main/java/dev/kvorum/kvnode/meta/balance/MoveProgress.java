@@ -1,15 +1,15 @@
 package dev.kvorum.kvnode.meta.balance;
 
-import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.MemberCommand.AddLearner;
 import dev.kvorum.kvnode.meta.MemberCommand.Promote;
 import dev.kvorum.kvnode.meta.Operation;
 import dev.kvorum.kvnode.meta.Operation.Move;
 import dev.kvorum.kvnode.meta.OperationCommand;
 import dev.kvorum.kvnode.meta.OperationCommand.Abort;
-import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.Replacement;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.IntendedRole;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

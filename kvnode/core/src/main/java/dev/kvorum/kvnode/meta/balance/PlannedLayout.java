@@ -1,12 +1,12 @@
 package dev.kvorum.kvnode.meta.balance;
 
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.IntendedRole;
-import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.Operation.Move;
-import dev.kvorum.kvnode.meta.Placement;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.meta.ShardPhase;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
+import dev.kvorum.kvnode.meta.shards.IntendedRole;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardPhase;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.meta.balance;
 
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Operation.Reshard;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

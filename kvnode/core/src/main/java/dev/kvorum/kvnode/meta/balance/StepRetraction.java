@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.meta.balance;
 
-import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.MemberCommand.Retract;
-import dev.kvorum.kvnode.meta.ShardChange;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.IntendedRole;
+import dev.kvorum.kvnode.meta.shards.ShardChange;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.Optional;
 
 /**

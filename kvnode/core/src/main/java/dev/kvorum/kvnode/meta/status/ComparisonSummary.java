@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.meta.status;
 
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.ShardComparison;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardComparison;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import dev.kvorum.kvnode.engine.transfer.SourceEngine;
 import dev.kvorum.kvnode.engine.transfer.TransferringEngine;
 import dev.kvorum.kvnode.log.Dependency;
 import dev.kvorum.kvnode.log.LogBase;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.shard.hosting.OriginPlanner.Content;
 import dev.kvorum.kvnode.shard.hosting.OriginPlanner.Source;

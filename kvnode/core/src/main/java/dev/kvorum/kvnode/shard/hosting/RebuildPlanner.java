@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.shard.hosting;
 
-import dev.kvorum.kvnode.meta.NodeHealth.Repair;
+import dev.kvorum.kvnode.meta.nodes.NodeHealth.Repair;
 import dev.kvorum.kvnode.shard.hosting.RepairState.Damaged;
 import dev.kvorum.kvnode.shard.hosting.RepairState.Stage;
 

@@ -7,7 +7,7 @@ import dev.kvorum.kvnode.log.LogBase;
 import dev.kvorum.kvnode.log.RecoveredReplica;
 import dev.kvorum.kvnode.log.WalAppend;
 import dev.kvorum.kvnode.log.WalDamageNote;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.raft.Invariant;
 import dev.kvorum.kvnode.raft.LogPosition;

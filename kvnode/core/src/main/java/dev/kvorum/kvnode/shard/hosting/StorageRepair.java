@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.hosting;
 
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.Optional;
 import java.util.Set;
 

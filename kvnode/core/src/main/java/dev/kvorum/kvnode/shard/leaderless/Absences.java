@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.route.MessageDispatcher;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.shard.route.MessageDispatcher;
 import java.time.Duration;
 import java.util.List;

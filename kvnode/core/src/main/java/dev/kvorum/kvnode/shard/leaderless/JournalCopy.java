@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.leaderless.Round;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.JournalEntry;
 import dev.kvorum.kvnode.shard.machine.KeyJournal;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;

@@ -4,7 +4,7 @@ import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.leaderless.Round;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;

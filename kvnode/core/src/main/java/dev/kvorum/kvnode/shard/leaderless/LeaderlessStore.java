@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
-import dev.kvorum.kvnode.meta.PartitionKey;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
+import dev.kvorum.kvnode.meta.shards.PartitionKey;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Consistency;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.engine.EngineException;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RegisterCommand;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;

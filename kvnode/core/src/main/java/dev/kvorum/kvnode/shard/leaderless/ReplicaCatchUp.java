@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
-import dev.kvorum.kvnode.meta.Placement;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.JournalPosition;
 import dev.kvorum.kvnode.shard.machine.KeyJournal;
 import dev.kvorum.kvnode.shard.machine.RegisterCommand;

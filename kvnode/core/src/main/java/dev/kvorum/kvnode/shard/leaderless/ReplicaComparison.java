@@ -5,7 +5,7 @@ import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.leaderless.Round;
 import dev.kvorum.kvnode.leaderless.Version;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RegisterCommand;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterReader;

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.peer.PeerRequestKind;
 import dev.kvorum.kvnode.shard.machine.JournalPosition;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.leaderless.Round;
-import dev.kvorum.kvnode.meta.PartitionKey;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.PartitionKey;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;

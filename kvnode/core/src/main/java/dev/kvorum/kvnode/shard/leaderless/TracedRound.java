@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.shard.leaderless;
 import static java.util.stream.Collectors.joining;
 
 import dev.kvorum.kvnode.leaderless.Round;
-import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.shard.replica.Stage;
 import dev.kvorum.kvnode.shard.route.RequestTrace;
 import java.util.List;

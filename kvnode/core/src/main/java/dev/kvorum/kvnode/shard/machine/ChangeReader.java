@@ -4,7 +4,7 @@ import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.View;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.machine.result.Limit;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.KeyRange;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.shard.machine;
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
-import dev.kvorum.kvnode.meta.ShardSettings;
+import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import dev.kvorum.kvnode.raft.LogPosition;
 import java.nio.ByteBuffer;
 

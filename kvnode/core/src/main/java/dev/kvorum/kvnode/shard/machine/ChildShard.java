@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.meta.IntendedRole;
-import dev.kvorum.kvnode.meta.Placement;
-import dev.kvorum.kvnode.meta.ShardSettings;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.IntendedRole;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import dev.kvorum.kvnode.raft.Membership;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.View;
-import dev.kvorum.kvnode.meta.DifferingKey;
+import dev.kvorum.kvnode.meta.shards.DifferingKey;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.command.WriterId;
 import java.nio.ByteBuffer;

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.KeyValue;
-import dev.kvorum.kvnode.meta.ShardSettings;
+import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.StepSize;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;

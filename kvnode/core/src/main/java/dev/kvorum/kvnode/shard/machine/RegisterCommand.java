@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.meta.DeletionBounds;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.DeletionBounds;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.RegisterPage.Row;
 import java.nio.ByteBuffer;
 import java.util.List;

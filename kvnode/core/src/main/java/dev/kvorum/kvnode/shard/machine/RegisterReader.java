@@ -5,7 +5,7 @@ import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.View;
-import dev.kvorum.kvnode.meta.DeletionBounds;
+import dev.kvorum.kvnode.meta.shards.DeletionBounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.meta.DeletionBounds;
+import dev.kvorum.kvnode.meta.shards.DeletionBounds;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 

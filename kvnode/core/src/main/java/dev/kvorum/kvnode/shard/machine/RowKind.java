@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.KeyRange;
-import dev.kvorum.kvnode.meta.DifferingKey;
-import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.meta.shards.DifferingKey;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.PartitionKey;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.meta.ShardSettings;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.ShardSettings;
 
 /**
  * A change of the shard itself, which its leader proposes after meta has committed it: an entry of

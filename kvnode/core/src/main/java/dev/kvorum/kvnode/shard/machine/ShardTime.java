@@ -2,8 +2,8 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
-import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.meta.ShardSettings;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import dev.kvorum.kvnode.raft.Entry;
 import java.util.ArrayList;
 import java.util.List;

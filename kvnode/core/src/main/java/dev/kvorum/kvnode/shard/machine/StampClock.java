@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.meta.ShardSettings;
+import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import java.time.Duration;
 
 /**

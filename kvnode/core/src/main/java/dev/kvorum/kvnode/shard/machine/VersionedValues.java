@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.shard.machine;
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.HashedKey;
-import dev.kvorum.kvnode.meta.HistoryKeeps;
+import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.meta.HistoryKeeps;
+import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
 
 /** Which changes of a key a watch gets. */
 public enum WatchedChanges {

@@ -2,9 +2,9 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
-import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.meta.HistoryKeeps;
-import dev.kvorum.kvnode.meta.ShardSettings;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
+import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.log.DiskSpace;
 import dev.kvorum.kvnode.log.DiskSpaceMonitor;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.Message;

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.shard.replica;
 
 import static java.util.stream.Collectors.joining;
 
-import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.peer.PeerIdentity;
 import dev.kvorum.kvnode.raft.LeadershipReason;
 import dev.kvorum.kvnode.raft.Membership;

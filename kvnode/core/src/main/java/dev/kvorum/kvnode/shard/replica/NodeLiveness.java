@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.replica;
 
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import java.util.HashMap;

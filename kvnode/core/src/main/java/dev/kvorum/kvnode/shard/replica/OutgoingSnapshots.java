@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.engine.Engine;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftCore;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.engine.Engine;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 
 /**
  * Finds disk space for the snapshot that a replica receives: for its file, and for the engine's

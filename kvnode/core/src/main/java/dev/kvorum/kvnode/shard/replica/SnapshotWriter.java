@@ -7,7 +7,7 @@ import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.log.DiskFile;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.Invariant;
 import dev.kvorum.kvnode.raft.MembershipCodec;

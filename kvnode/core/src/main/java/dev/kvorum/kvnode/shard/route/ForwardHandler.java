@@ -2,8 +2,8 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.fair.Requester;
-import dev.kvorum.kvnode.meta.ClusterMap;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.route;
 
-import dev.kvorum.kvnode.meta.ClusterMap;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.MetaMachine;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.engine.EngineException;
-import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.Consistency;

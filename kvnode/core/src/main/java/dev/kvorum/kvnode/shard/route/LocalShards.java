@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.shard.route;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.health.KnownHealth;
 import dev.kvorum.kvnode.heap.HeapBudget;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.KeyJournal;
 import dev.kvorum.kvnode.shard.machine.RegisterMachine;
 import dev.kvorum.kvnode.shard.replica.Clock;

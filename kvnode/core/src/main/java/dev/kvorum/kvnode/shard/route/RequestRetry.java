@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.shard.route;
 
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import java.util.Optional;

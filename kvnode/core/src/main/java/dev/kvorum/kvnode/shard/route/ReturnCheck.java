@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

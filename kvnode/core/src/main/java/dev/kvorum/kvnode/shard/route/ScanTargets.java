@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.shard.route;
 
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.shard.route;
 
-import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.meta.PartitionKey;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.PartitionKey;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.fair.Requester;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.result.Limit;

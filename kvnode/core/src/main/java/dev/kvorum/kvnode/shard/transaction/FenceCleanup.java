@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.shard.transaction;
 import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
-import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;

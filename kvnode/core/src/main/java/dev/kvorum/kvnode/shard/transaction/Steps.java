@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.shard.transaction;
 
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;

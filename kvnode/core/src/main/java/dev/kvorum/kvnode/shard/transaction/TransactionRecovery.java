@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.transaction;
 
 import dev.kvorum.kvnode.meta.Keyspace;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.TransactionTables;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.MemberCommand.AddLearner;
 import dev.kvorum.kvnode.meta.MemberCommand.BeginMove;
 import dev.kvorum.kvnode.meta.MemberCommand.Leave;
@@ -29,6 +28,7 @@ import dev.kvorum.kvnode.meta.RangeCommand.Retire;
 import dev.kvorum.kvnode.meta.RangeCommand.Unfreeze;
 import dev.kvorum.kvnode.meta.StopPermitCommand.EndPermit;
 import dev.kvorum.kvnode.meta.StopPermitCommand.GrantPermit;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

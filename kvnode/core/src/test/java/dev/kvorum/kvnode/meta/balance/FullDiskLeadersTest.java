@@ -3,8 +3,8 @@ package dev.kvorum.kvnode.meta.balance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import dev.kvorum.kvnode.meta.NodeCapacity;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.nodes.NodeCapacity;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.meta.balance;
 
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 
 /** Wrong code for a mutant: forgets deletions when a majority has compared its keys. */
 final class MajorityPurge {

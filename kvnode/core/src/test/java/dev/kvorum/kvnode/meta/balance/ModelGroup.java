@@ -3,14 +3,14 @@ package dev.kvorum.kvnode.meta.balance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.meta.IntendedRole;
-import dev.kvorum.kvnode.meta.Placement;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.Awaited;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.OwnReport;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ReplicaSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.IntendedRole;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

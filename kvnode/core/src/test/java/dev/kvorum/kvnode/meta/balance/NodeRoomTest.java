@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.meta.MemberCommand;
-import dev.kvorum.kvnode.meta.NodeCapacity;
 import dev.kvorum.kvnode.meta.NodeCommand;
-import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.OperationCause;
 import dev.kvorum.kvnode.meta.OperationCommand;
 import dev.kvorum.kvnode.meta.OperationImpact;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
 import dev.kvorum.kvnode.meta.StepCompleted;
+import dev.kvorum.kvnode.meta.nodes.NodeCapacity;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.Keyspace;
-import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.Operation;
-import dev.kvorum.kvnode.meta.Placement;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.IntendedRole;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

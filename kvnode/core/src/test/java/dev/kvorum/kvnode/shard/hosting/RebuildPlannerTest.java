@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.shard.hosting;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.kvorum.kvnode.meta.NodeHealth.Repair;
+import dev.kvorum.kvnode.meta.nodes.NodeHealth.Repair;
 import dev.kvorum.kvnode.shard.hosting.RebuildPlanner.Action;
 import dev.kvorum.kvnode.shard.hosting.RebuildPlanner.Source;
 import dev.kvorum.kvnode.shard.hosting.RepairState.Damaged;

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.shard.hosting;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.kvorum.kvnode.meta.NodeHealth.Repair;
+import dev.kvorum.kvnode.meta.nodes.NodeHealth.Repair;
 import dev.kvorum.kvnode.shard.replica.FakeClock;
 import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.time.Duration;

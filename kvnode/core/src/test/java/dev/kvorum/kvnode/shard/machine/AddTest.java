@@ -9,7 +9,7 @@ import static dev.kvorum.kvnode.shard.machine.ScriptedLog.put;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.transaction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.List;

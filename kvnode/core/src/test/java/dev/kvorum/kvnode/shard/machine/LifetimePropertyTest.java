@@ -4,8 +4,8 @@ import static dev.kvorum.kvnode.shard.machine.ScriptedLog.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.PartitionKey;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.engine.memory.MemoryStore;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;

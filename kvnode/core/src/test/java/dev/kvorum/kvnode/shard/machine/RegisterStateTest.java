@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.shard.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.kvorum.kvnode.meta.DeletionBounds;
+import dev.kvorum.kvnode.meta.shards.DeletionBounds;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

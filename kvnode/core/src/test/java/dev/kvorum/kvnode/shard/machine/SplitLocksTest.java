@@ -4,7 +4,7 @@ import static dev.kvorum.kvnode.shard.machine.ScriptedLog.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;

@@ -4,7 +4,7 @@ import static dev.kvorum.kvnode.shard.machine.ScriptedLog.bytes;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.CapturedLog;
 import dev.kvorum.kvnode.Checkout;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
-import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.raft.LeadershipReason;
 import dev.kvorum.kvnode.raft.Membership;
 import dev.kvorum.kvnode.raft.Message;

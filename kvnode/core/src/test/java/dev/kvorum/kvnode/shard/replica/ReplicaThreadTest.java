@@ -13,7 +13,7 @@ import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.log.WalAppend;
 import dev.kvorum.kvnode.log.WalOptions;
 import dev.kvorum.kvnode.log.WalWriter;
-import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.raft.InitialStates;
 import dev.kvorum.kvnode.raft.LogPosition;

@@ -9,7 +9,7 @@ import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
 import dev.kvorum.kvnode.log.DiskFile;
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.Invariant;
 import dev.kvorum.kvnode.raft.LogPosition;

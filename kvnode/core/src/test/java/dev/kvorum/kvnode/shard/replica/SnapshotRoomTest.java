@@ -16,7 +16,7 @@ import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.log.DiskSpaceLimits;
 import dev.kvorum.kvnode.log.RealDisk;
 import dev.kvorum.kvnode.log.WalOptions;
-import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.peer.RoundTrips;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.LogPosition;

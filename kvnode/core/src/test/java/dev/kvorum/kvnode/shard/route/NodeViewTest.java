@@ -2,15 +2,15 @@ package dev.kvorum.kvnode.shard.route;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.kvorum.kvnode.meta.DeletionBounds;
-import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.meta.IntendedRole;
-import dev.kvorum.kvnode.meta.Placement;
-import dev.kvorum.kvnode.meta.ShardChange;
-import dev.kvorum.kvnode.meta.ShardComparison;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.meta.ShardPhase;
-import dev.kvorum.kvnode.meta.ShardSettings;
+import dev.kvorum.kvnode.meta.shards.DeletionBounds;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.IntendedRole;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardChange;
+import dev.kvorum.kvnode.meta.shards.ShardComparison;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardPhase;
+import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;

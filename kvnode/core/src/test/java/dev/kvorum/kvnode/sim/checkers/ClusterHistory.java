@@ -2,13 +2,13 @@ package dev.kvorum.kvnode.sim.checkers;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.Operation.Merge;
-import dev.kvorum.kvnode.meta.ShardComparison;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.meta.ShardSettings;
-import dev.kvorum.kvnode.meta.StopPermit;
+import dev.kvorum.kvnode.meta.nodes.StopPermit;
+import dev.kvorum.kvnode.meta.shards.IntendedRole;
+import dev.kvorum.kvnode.meta.shards.ShardComparison;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.HardState;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.sim.checkers;
 
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.sim.SimFailure;
 import java.util.HashSet;

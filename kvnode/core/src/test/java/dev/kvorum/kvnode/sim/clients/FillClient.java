@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.sim.clients;
 
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
@@ -16,6 +15,7 @@ import dev.kvorum.kvnode.meta.RestoreRecord;
 import dev.kvorum.kvnode.meta.RestoreRecordCommand;
 import dev.kvorum.kvnode.meta.RestoreRun;
 import dev.kvorum.kvnode.meta.balance.InitialPlacement;
+import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
 import dev.kvorum.kvnode.node.NodeComponents;
 import dev.kvorum.kvnode.shard.machine.BackupRow;
 import dev.kvorum.kvnode.shard.machine.Consistency;

@@ -3,9 +3,9 @@ package dev.kvorum.kvnode.sim.clients;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
-import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
+import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.checkers.ConvergenceChecker;
 import dev.kvorum.kvnode.sim.world.SimNode;

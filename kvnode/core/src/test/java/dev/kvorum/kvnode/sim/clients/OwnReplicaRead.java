@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.sim.clients;
 
-import dev.kvorum.kvnode.meta.Placement;
+import dev.kvorum.kvnode.meta.shards.Placement;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;

@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.SetTopology;
-import dev.kvorum.kvnode.meta.Topology;
+import dev.kvorum.kvnode.meta.nodes.Topology;
 import dev.kvorum.kvnode.meta.status.ReplicationProgress;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.world.SimNode;

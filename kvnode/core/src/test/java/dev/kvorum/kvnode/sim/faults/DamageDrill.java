@@ -2,10 +2,10 @@ package dev.kvorum.kvnode.sim.faults;
 
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.ComparisonCommand;
-import dev.kvorum.kvnode.meta.Placement;
 import dev.kvorum.kvnode.meta.Replacement;
-import dev.kvorum.kvnode.meta.ShardComparison;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardComparison;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.meta.status.ComparisonSummary;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;

@@ -1,21 +1,21 @@
 package dev.kvorum.kvnode.sim.faults;
 
-import static dev.kvorum.kvnode.meta.IntendedRole.LEARNER;
-import static dev.kvorum.kvnode.meta.IntendedRole.LEAVING;
-import static dev.kvorum.kvnode.meta.IntendedRole.VOTER;
+import static dev.kvorum.kvnode.meta.shards.IntendedRole.LEARNER;
+import static dev.kvorum.kvnode.meta.shards.IntendedRole.LEAVING;
+import static dev.kvorum.kvnode.meta.shards.IntendedRole.VOTER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.meta.DeletionBounds;
-import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.meta.IntendedRole;
-import dev.kvorum.kvnode.meta.Placement;
-import dev.kvorum.kvnode.meta.ShardChange;
-import dev.kvorum.kvnode.meta.ShardComparison;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.meta.ShardPhase;
-import dev.kvorum.kvnode.meta.ShardSettings;
+import dev.kvorum.kvnode.meta.shards.DeletionBounds;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.IntendedRole;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardChange;
+import dev.kvorum.kvnode.meta.shards.ShardComparison;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardPhase;
+import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.Trace;

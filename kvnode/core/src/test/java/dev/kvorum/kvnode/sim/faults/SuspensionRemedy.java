@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.sim.faults;
 
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.List;

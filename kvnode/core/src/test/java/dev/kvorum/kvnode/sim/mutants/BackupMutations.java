@@ -70,9 +70,9 @@ final class BackupMutations {
     return Mutation.replaces(
         "shard.machine.ShardState",
         "isServing",
-        "meta.ShardSettings.isOpen",
+        "meta.shards.ShardSettings.isOpen",
         (code, call) -> {
-          Mutation.call(code, "meta.ShardSettings", "closed", call.typeSymbol());
+          Mutation.call(code, "meta.shards.ShardSettings", "closed", call.typeSymbol());
           code.iconst_1().ixor();
         });
   }

@@ -5,7 +5,7 @@ import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.View;
-import dev.kvorum.kvnode.meta.ShardComparison;
+import dev.kvorum.kvnode.meta.shards.ShardComparison;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 import java.util.List;
@@ -37,9 +37,11 @@ public final class ComparisonMutations {
   static Mutation silenceAsEqual() {
     var type =
         MethodTypeDesc.of(
-            Mutation.type("meta.ShardComparison"), ConstantDescs.CD_long, ConstantDescs.CD_long);
+            Mutation.type("meta.shards.ShardComparison"),
+            ConstantDescs.CD_long,
+            ConstantDescs.CD_long);
     return new Mutation(
-        "meta.ShardComparison",
+        "meta.shards.ShardComparison",
         "failed",
         new Mutation.Change.Body(
             code ->

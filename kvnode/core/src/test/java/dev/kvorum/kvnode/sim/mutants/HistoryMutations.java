@@ -16,7 +16,7 @@ final class HistoryMutations {
     return Mutation.redirects(
         "shard.machine.KeyValueMachine",
         "configure",
-        "meta.ShardSettings.keepsMoreThan",
+        "meta.shards.ShardSettings.keepsMoreThan",
         "beginsHistory");
   }
 

@@ -111,6 +111,6 @@ final class LeaderlessMutations {
 
   static Mutation startsAtTheWallClock() {
     return Mutation.skips(
-        "shard.leaderless.VersionClock", "<init>", "meta.MetaFile.read", BrokenCalls::nothing);
+        "shard.leaderless.VersionClock", "<init>", "meta.map.MetaFile.read", BrokenCalls::nothing);
   }
 }

@@ -179,7 +179,8 @@ public enum Mutant {
   SCANS_OVER_A_HOLE(RESHAPED, Mutation.returns("shard.route.RangeCoverage", "isWhole", true)),
 
   /** A scan that begins within a hash tag asks one shard, wherever it ends (safety rule 23). */
-  SCANS_ONE_SHARD_BEYOND_A_TAG(COUNTED, Mutation.returns("meta.PartitionKey", "endsWithin", true)),
+  SCANS_ONE_SHARD_BEYOND_A_TAG(
+      COUNTED, Mutation.returns("meta.shards.PartitionKey", "endsWithin", true)),
 
   /** A node gives its disk up after a single refusal, without a majority (safety rule 3). */
   BELIEVES_EVERY_REFUSAL(DECEIVED, Mutation.returns("peer.ClusterMembership", "provesEnd", true)),
@@ -214,7 +215,7 @@ public enum Mutant {
       BrokenCalls.keepingTheFirstLeader("learn"), BrokenCalls.keepingTheFirstLeader("forget")),
 
   /** A node sends commands that others don't know before the feature level is raised. */
-  PROPOSES_ABOVE_THE_LEVEL(Mutation.returns("meta.ClusterMap", "allows", true)),
+  PROPOSES_ABOVE_THE_LEVEL(Mutation.returns("meta.map.ClusterMap", "allows", true)),
 
   /** Each operation of an atomic batch is carried out if its own condition holds. */
   JUDGES_CONDITIONS_ONE_BY_ONE(

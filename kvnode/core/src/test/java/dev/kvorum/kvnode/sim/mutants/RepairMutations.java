@@ -63,7 +63,7 @@ final class RepairMutations {
     return Mutation.skips(
         "shard.replica.OutgoingSnapshots",
         "maySend",
-        "meta.ClusterMap.nodeOf",
+        "meta.map.ClusterMap.nodeOf",
         code -> code.invokestatic(none, "empty", MethodTypeDesc.of(none)));
   }
 
@@ -79,13 +79,13 @@ final class RepairMutations {
     return Mutation.replaces(
         "meta.LossCommand",
         "askForSuccessors",
-        "meta.ShardSettings.above",
+        "meta.shards.ShardSettings.above",
         (code, _) -> code.pop2());
   }
 
   static Mutation savesNoLocks() {
     return Mutation.skips(
-        "backup.UndecidedLocks", "ask", "meta.ShardPhase.isFenced", CodeBuilder::iconst_1);
+        "backup.UndecidedLocks", "ask", "meta.shards.ShardPhase.isFenced", CodeBuilder::iconst_1);
   }
 
   static Mutation opensASuccessorEarly() {

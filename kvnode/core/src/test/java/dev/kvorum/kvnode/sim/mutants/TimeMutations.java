@@ -9,7 +9,10 @@ final class TimeMutations {
 
   static Mutation expiresForeignHashes() {
     return Mutation.skips(
-        "shard.machine.ExpiryIndex", "expire", "meta.HashRange.contains", CodeBuilder::iconst_1);
+        "shard.machine.ExpiryIndex",
+        "expire",
+        "meta.shards.HashRange.contains",
+        CodeBuilder::iconst_1);
   }
 
   static Mutation purgesByTheWallClock() {

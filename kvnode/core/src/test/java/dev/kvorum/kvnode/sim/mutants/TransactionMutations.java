@@ -100,7 +100,7 @@ final class TransactionMutations {
 
   static Mutation routesByName() {
     return Mutation.replaces(
-        "meta.ShardIndex",
+        "meta.map.ShardIndex",
         "locateIn",
         "meta.Keyspace.name",
         (code, call) ->

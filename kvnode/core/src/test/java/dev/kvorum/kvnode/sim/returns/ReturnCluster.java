@@ -3,9 +3,9 @@ package dev.kvorum.kvnode.sim.returns;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
-import dev.kvorum.kvnode.meta.BootstrapRecord;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaCommand;
+import dev.kvorum.kvnode.meta.map.BootstrapRecord;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;

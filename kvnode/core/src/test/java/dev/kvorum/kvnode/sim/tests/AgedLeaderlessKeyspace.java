@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.sim.tests;
 import static dev.kvorum.kvnode.sim.clients.LeaderlessClients.NAME;
 
 import dev.kvorum.kvnode.meta.KeyspaceMode;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.meta.HashRange;
 import dev.kvorum.kvnode.meta.Keyspace;
-import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.PartitionKey;
 import dev.kvorum.kvnode.shard.machine.SplitAndMergeTest;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.command.Condition;

@@ -6,7 +6,7 @@ import static dev.kvorum.kvnode.sim.tests.SalvageHistory.KEYS;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.List;
 import java.util.SplittableRandom;

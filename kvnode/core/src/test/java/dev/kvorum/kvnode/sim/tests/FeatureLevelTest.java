@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.MetaCommand;
-import dev.kvorum.kvnode.meta.NodeState;
 import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.meta.RequestRefusal;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.nodes.NodeState;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;

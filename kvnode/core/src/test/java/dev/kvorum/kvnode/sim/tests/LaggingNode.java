@@ -2,8 +2,8 @@ package dev.kvorum.kvnode.sim.tests;
 
 import static dev.kvorum.kvnode.sim.tests.SplittingCluster.engineOf;
 
-import dev.kvorum.kvnode.meta.ShardDescriptor;
-import dev.kvorum.kvnode.meta.ShardPhase;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardPhase;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.sim.tests.SweepCase.Lag;
 import dev.kvorum.kvnode.sim.world.SimNode;

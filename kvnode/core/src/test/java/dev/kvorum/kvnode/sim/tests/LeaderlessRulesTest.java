@@ -15,7 +15,7 @@ import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.NodeCommand;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.EngineKeys;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;

@@ -4,12 +4,12 @@ import static dev.kvorum.kvnode.sim.tests.SalvageHistory.DEFAULT;
 import static dev.kvorum.kvnode.sim.tests.SalvageHistory.KEYS;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
-import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.meta.IntendedRole;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.NextIds;
-import dev.kvorum.kvnode.meta.Placement;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.IntendedRole;
+import dev.kvorum.kvnode.meta.shards.Placement;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.ChildShard;
 import dev.kvorum.kvnode.shard.machine.ShardCommand;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;

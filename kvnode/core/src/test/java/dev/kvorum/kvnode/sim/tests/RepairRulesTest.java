@@ -11,7 +11,7 @@ import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
-import dev.kvorum.kvnode.meta.NodeHealth;
+import dev.kvorum.kvnode.meta.nodes.NodeHealth;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.command.Command;

@@ -8,14 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.backup.RecoveryPlan;
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.meta.ClusterMap;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.HashRange;
-import dev.kvorum.kvnode.meta.NodeHealth;
 import dev.kvorum.kvnode.meta.Recoveries;
 import dev.kvorum.kvnode.meta.RequestValidation;
 import dev.kvorum.kvnode.meta.ShardLoss;
-import dev.kvorum.kvnode.meta.ShardPhase;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
+import dev.kvorum.kvnode.meta.nodes.NodeHealth;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.meta.shards.ShardPhase;
 import dev.kvorum.kvnode.node.NodeComponents;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;

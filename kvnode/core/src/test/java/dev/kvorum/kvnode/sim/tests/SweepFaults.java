@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.sim.tests;
 
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 
-import dev.kvorum.kvnode.meta.Placement;
+import dev.kvorum.kvnode.meta.shards.Placement;
 import dev.kvorum.kvnode.sim.world.EngineDamage;
 import dev.kvorum.kvnode.sim.world.SimFaults;
 import dev.kvorum.kvnode.sim.world.SimNode;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.sim.tests;
 
 import dev.kvorum.kvnode.meta.MemberCommand;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.sim.clients.RestoreClient;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -10,7 +10,7 @@ import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.leaderless.Version;
 import dev.kvorum.kvnode.log.ChecksummedJson.ChecksumStatus;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
-import dev.kvorum.kvnode.meta.MetaFile;
+import dev.kvorum.kvnode.meta.map.MetaFile;
 import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.sim.tests;
 
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.meta.shards.PartitionKey;
 import dev.kvorum.kvnode.shard.machine.RegisterReader;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
 import dev.kvorum.kvnode.shard.machine.StateMachine;

@@ -2,9 +2,9 @@ package dev.kvorum.kvnode.http.admin;
 
 import dev.kvorum.client.admin.ComparisonInfo;
 import dev.kvorum.kvnode.http.common.Labels;
-import dev.kvorum.kvnode.meta.DifferingKey;
-import dev.kvorum.kvnode.meta.ShardComparison;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.DifferingKey;
+import dev.kvorum.kvnode.meta.shards.ShardComparison;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.meta.status.ComparisonSummary;
 import dev.kvorum.kvnode.text.Base64Text;
 import dev.kvorum.kvnode.text.JsonLines;

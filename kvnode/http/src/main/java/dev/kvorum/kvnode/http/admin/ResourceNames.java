@@ -5,7 +5,7 @@ import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

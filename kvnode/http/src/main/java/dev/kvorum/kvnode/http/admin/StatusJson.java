@@ -4,7 +4,7 @@ import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.kvnode.http.common.HttpOptions;
 import dev.kvorum.kvnode.http.common.HttpSecurity;
 import dev.kvorum.kvnode.http.common.Labels;
-import dev.kvorum.kvnode.meta.ReplicaLimit;
+import dev.kvorum.kvnode.meta.map.ReplicaLimit;
 import dev.kvorum.kvnode.shard.route.NodeControl.Node;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.ReplicaStatus;

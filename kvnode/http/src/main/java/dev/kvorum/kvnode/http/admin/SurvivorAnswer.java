@@ -4,9 +4,9 @@ import dev.kvorum.client.admin.SurvivorInfo;
 import dev.kvorum.kvnode.backup.RecoveryPlan;
 import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.NodeInfo;
-import dev.kvorum.kvnode.meta.ShardPhase;
 import dev.kvorum.kvnode.meta.Survivor;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
+import dev.kvorum.kvnode.meta.shards.ShardPhase;
 import java.util.List;
 import java.util.Optional;
 

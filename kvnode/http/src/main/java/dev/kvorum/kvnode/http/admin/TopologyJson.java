@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.http.common.BodyReader;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.Topology;
+import dev.kvorum.kvnode.meta.nodes.Topology;
 import io.helidon.webserver.http.ServerRequest;
 import java.util.Map;
 import java.util.stream.Collectors;

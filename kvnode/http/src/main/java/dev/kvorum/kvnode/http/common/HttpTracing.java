@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.http.common;
 
-import dev.kvorum.kvnode.meta.ClusterMap;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.tracing.SpanExport;

@@ -12,7 +12,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.kvorum.kvnode.meta.DuplicateMembers;
+import dev.kvorum.kvnode.meta.json.DuplicateMembers;
 import dev.kvorum.kvnode.text.WholeNumber;
 import io.helidon.http.Header;
 import io.helidon.http.HeaderNames;

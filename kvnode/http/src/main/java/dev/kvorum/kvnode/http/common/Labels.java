@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.http.common;
 
 import dev.kvorum.kvnode.meta.Operation;
-import dev.kvorum.kvnode.meta.ShardChange;
+import dev.kvorum.kvnode.meta.shards.ShardChange;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
 import java.util.Locale;
 

@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.http.common;
 
 import dev.kvorum.client.http.DurationText;
-import dev.kvorum.kvnode.meta.HistoryKeeps;
 import dev.kvorum.kvnode.meta.Keyspace;
-import dev.kvorum.kvnode.meta.ShardSettings;
+import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
+import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.http.metrics;
 
 import dev.kvorum.kvnode.health.KnownHealth;
-import dev.kvorum.kvnode.meta.NodeHealth;
+import dev.kvorum.kvnode.meta.nodes.NodeHealth;
 import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.http.metrics;
 
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.http.common.Labels;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.ReplicaStatus;

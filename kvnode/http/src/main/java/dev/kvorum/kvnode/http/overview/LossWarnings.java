@@ -2,11 +2,11 @@ package dev.kvorum.kvnode.http.overview;
 
 import dev.kvorum.kvnode.http.overview.Warning.Severity;
 import dev.kvorum.kvnode.http.overview.Warning.Step;
-import dev.kvorum.kvnode.meta.NodeHealth;
-import dev.kvorum.kvnode.meta.NodeInfo;
 import dev.kvorum.kvnode.meta.Recoveries;
 import dev.kvorum.kvnode.meta.ShardLoss;
-import dev.kvorum.kvnode.meta.ShardPhase;
+import dev.kvorum.kvnode.meta.nodes.NodeHealth;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
+import dev.kvorum.kvnode.meta.shards.ShardPhase;
 import dev.kvorum.kvnode.text.ShellWord;
 import java.util.List;
 import java.util.Map;

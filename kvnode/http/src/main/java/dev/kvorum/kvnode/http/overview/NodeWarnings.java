@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.http.overview;
 import dev.kvorum.kvnode.http.metrics.LoadSample;
 import dev.kvorum.kvnode.http.overview.Warning.Severity;
 import dev.kvorum.kvnode.http.overview.Warning.Step;
-import dev.kvorum.kvnode.meta.NodeHealth;
+import dev.kvorum.kvnode.meta.nodes.NodeHealth;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.text.SizeText;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.overview.OverviewRequest;
 import dev.kvorum.kvnode.overview.OverviewSource;
 import java.io.IOException;

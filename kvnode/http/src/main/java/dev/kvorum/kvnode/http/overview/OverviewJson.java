@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.Operation;
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.overview.Deployment;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.http.overview;
 
 import dev.kvorum.kvnode.health.TimeStatus;
-import dev.kvorum.kvnode.meta.NodeHealth;
-import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.NodeHealth;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import java.util.Optional;
 import java.util.OptionalInt;

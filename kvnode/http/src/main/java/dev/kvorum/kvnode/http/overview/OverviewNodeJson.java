@@ -5,7 +5,7 @@ import dev.kvorum.kvnode.control.NodeReport;
 import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.http.metrics.LoadSample;
-import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import java.util.List;
 
 /** A node in {@link OverviewJson}. */

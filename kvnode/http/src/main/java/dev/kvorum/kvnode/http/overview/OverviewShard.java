@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.http.overview;
 
-import dev.kvorum.kvnode.meta.ShardDescriptor;
+import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.http.overview;
 
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.overview.OverviewRequest;
 import dev.kvorum.kvnode.overview.OverviewSource;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;

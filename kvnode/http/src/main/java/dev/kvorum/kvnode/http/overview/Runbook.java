@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.http.overview;
 
 import dev.kvorum.kvnode.http.overview.Warning.Step;
-import dev.kvorum.kvnode.meta.NodeInfo;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.overview.Deployment;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.text.ShellWord;

@@ -4,7 +4,7 @@ import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.http.metrics.LoadSample;
 import dev.kvorum.kvnode.http.overview.Warning.Severity;
 import dev.kvorum.kvnode.http.overview.Warning.Step;
-import dev.kvorum.kvnode.meta.ShardPhase;
+import dev.kvorum.kvnode.meta.shards.ShardPhase;
 import dev.kvorum.kvnode.meta.status.ComparisonSummary;
 import java.util.Comparator;
 import java.util.List;

@@ -12,7 +12,7 @@ import dev.kvorum.kvnode.http.RawConnection;
 import dev.kvorum.kvnode.http.TestServers;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
-import dev.kvorum.kvnode.meta.Placement;
+import dev.kvorum.kvnode.meta.shards.Placement;
 import dev.kvorum.kvnode.shard.route.TransactionStats;
 import dev.kvorum.kvnode.shard.route.TransactionStats.OldestLock;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.machine.command;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
-import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.meta.shards.PartitionKey;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.machine.command;
 
 import dev.kvorum.kvnode.engine.HashedKey;
-import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.meta.shards.PartitionKey;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

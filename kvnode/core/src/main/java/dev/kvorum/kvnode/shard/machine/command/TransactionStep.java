@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.shard.machine.command;
 
-import dev.kvorum.kvnode.meta.PartitionKey;
+import dev.kvorum.kvnode.meta.shards.PartitionKey;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.shard.machine.result;
 
-import dev.kvorum.kvnode.meta.HashRange;
+import dev.kvorum.kvnode.meta.shards.HashRange;
 import java.util.ArrayList;
 import java.util.List;
 

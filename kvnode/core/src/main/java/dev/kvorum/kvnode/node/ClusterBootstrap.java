@@ -16,7 +16,7 @@ import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.meta.map.ReplicaLimit;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.peer.PeerIdentity;
-import dev.kvorum.kvnode.peer.PeerLanes;
+import dev.kvorum.kvnode.peer.tcp.PeerLanes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

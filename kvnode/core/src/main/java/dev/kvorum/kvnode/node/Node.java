@@ -22,7 +22,7 @@ import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.meta.balance.BalancerLimits;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.peer.PeerIdentity;
-import dev.kvorum.kvnode.peer.PeerLanes;
+import dev.kvorum.kvnode.peer.tcp.PeerLanes;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.shard.hosting.RepairOptions;
 import dev.kvorum.kvnode.shard.hosting.RepairPolicy;

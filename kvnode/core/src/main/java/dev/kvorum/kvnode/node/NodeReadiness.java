@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.ShardLoss;
 import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.meta.nodes.NodeHealth;
-import dev.kvorum.kvnode.peer.PeerLanes;
+import dev.kvorum.kvnode.peer.tcp.PeerLanes;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
 import java.time.Duration;

@@ -11,14 +11,14 @@ import java.util.List;
  */
 public record PeerAdmissionVoters(List<Long> voters, List<Long> nodes, List<Long> holders) {
 
-  static final PeerAdmissionVoters UNKNOWN =
+  public static final PeerAdmissionVoters UNKNOWN =
       new PeerAdmissionVoters(List.of(), List.of(), List.of());
 
-  List<Long> otherVoters(long than) {
+  public List<Long> otherVoters(long than) {
     return voters.stream().filter(node -> node != than).toList();
   }
 
-  List<Long> otherNodes(long than) {
+  public List<Long> otherNodes(long than) {
     return nodes.stream().filter(node -> node != than).toList();
   }
 }

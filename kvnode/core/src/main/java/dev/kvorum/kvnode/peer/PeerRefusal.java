@@ -8,12 +8,12 @@ package dev.kvorum.kvnode.peer;
 public record PeerRefusal(Reason reason, String because) {
 
   /** A node that waits for its bootstrap is normal, so that is no warning. */
-  System.Logger.Level level() {
+  public System.Logger.Level level() {
     return reason == Reason.NO_CLUSTER ? System.Logger.Level.INFO : System.Logger.Level.WARNING;
   }
 
   /** Whether the refusal, if true, means that the refused node must never act again. */
-  boolean isForGood() {
+  public boolean isForGood() {
     return reason == Reason.OLD_BOOT || reason == Reason.REMOVED;
   }
 
@@ -48,11 +48,11 @@ public record PeerRefusal(Reason reason, String because) {
       this.code = code;
     }
 
-    byte code() {
+    public byte code() {
       return (byte) code;
     }
 
-    static Reason of(int code) {
+    public static Reason of(int code) {
       for (Reason reason : values()) {
         if (reason.code == code) {
           return reason;

@@ -23,11 +23,11 @@ public final class RunningTimes {
     times.forEach((node, saved) -> byNode.merge(node, saved, PeerTimes::max));
   }
 
-  void saw(long node, long seconds) {
+  public void saw(long node, long seconds) {
     byNode.merge(node, new PeerTimes(0, seconds), PeerTimes::max);
   }
 
-  void forget(Collection<Long> removedNodes) {
+  public void forget(Collection<Long> removedNodes) {
     byNode.keySet().removeIf(removedNodes::contains);
   }
 }

@@ -8,7 +8,8 @@ final class DiskCopyMutations {
   private DiskCopyMutations() {}
 
   static Mutation ignoresRunningTimes() {
-    return Mutation.skips("peer.LocalNode", "admit", "log.PeerTimes.seen", CodeBuilder::lconst_0);
+    return Mutation.skips(
+        "peer.tcp.LocalNode", "admit", "log.PeerTimes.seen", CodeBuilder::lconst_0);
   }
 
   static Mutation comparesOnlyTerms() {
@@ -18,9 +19,9 @@ final class DiskCopyMutations {
 
   static Mutation admitsAClone() {
     return Mutation.skips(
-        "peer.DiskCopies",
+        "peer.tcp.DiskCopies",
         "refusalOfSecond",
-        "peer.DiskCopies.originalBeside",
+        "peer.tcp.DiskCopies.originalBeside",
         BrokenCalls::nothing);
   }
 }

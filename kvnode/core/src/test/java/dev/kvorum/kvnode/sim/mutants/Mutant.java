@@ -183,10 +183,12 @@ public enum Mutant {
       COUNTED, Mutation.returns("meta.shards.PartitionKey", "endsWithin", true)),
 
   /** A node gives its disk up after a single refusal, without a majority (safety rule 3). */
-  BELIEVES_EVERY_REFUSAL(DECEIVED, Mutation.returns("peer.ClusterMembership", "provesEnd", true)),
+  BELIEVES_EVERY_REFUSAL(
+      DECEIVED, Mutation.returns("peer.tcp.ClusterMembership", "provesEnd", true)),
 
   /** A node ignores that another one refuses it (safety rule 3). */
-  VOTES_AFTER_A_REFUSAL(DECEIVED, Mutation.returns("peer.ClusterMembership", "isSuspended", false)),
+  VOTES_AFTER_A_REFUSAL(
+      DECEIVED, Mutation.returns("peer.tcp.ClusterMembership", "isSuspended", false)),
 
   /** A node admits a peer whose running time has gone back (safety rule 3). */
   IGNORES_RUNNING_TIMES(DiskCopyMutations.ignoresRunningTimes()),

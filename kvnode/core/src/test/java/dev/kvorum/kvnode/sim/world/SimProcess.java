@@ -21,7 +21,7 @@ import dev.kvorum.kvnode.peer.PeerEvents;
 import dev.kvorum.kvnode.peer.PeerIdentity;
 import dev.kvorum.kvnode.peer.PeerNetwork;
 import dev.kvorum.kvnode.peer.Reply;
-import dev.kvorum.kvnode.peer.SimulatedAdmission;
+import dev.kvorum.kvnode.peer.tcp.SimulatedAdmission;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.hosting.RepairPolicy;

@@ -4,7 +4,7 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.peer.PeerRefusal;
-import dev.kvorum.kvnode.peer.SimulatedAdmission;
+import dev.kvorum.kvnode.peer.tcp.SimulatedAdmission;
 import dev.kvorum.kvnode.sim.SimContext;
 import java.util.Optional;
 

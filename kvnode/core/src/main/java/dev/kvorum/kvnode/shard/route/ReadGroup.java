@@ -33,9 +33,6 @@ public record ReadGroup(List<byte[]> keys, int bytesMax) {
    * Ends before a key of another shard, before a value that doesn't fit, and at the deadline. A
    * locked key is refused, also in each later read of the group. The caller repeats the first read
    * of that key, and might otherwise get a newer value for it than for the later one.
-   *
-   * <p>If the first key is free, the group ends before a locked key. A node before 0.7.0 repeats a
-   * group that begins with such a refusal, but would pass on a later one without waiting.
    */
   List<Outcome.OfRead> read(Function<byte[], ShardRead> engine, BooleanSupplier isOverdue) {
     List<Outcome.OfRead> outcomes = new ArrayList<>(keys.size());
@@ -50,9 +47,7 @@ public record ReadGroup(List<byte[]> keys, int bytesMax) {
         break;
       }
       if (outcome instanceof Outcome.Locked) {
-        if (locked.isEmpty() && !outcomes.isEmpty()) {
-          break;
-        }
+
         locked.add(key);
       }
       bytes += outcome instanceof Outcome.Found found ? found.value().length : 0;

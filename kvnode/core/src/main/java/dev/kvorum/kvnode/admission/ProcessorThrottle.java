@@ -21,7 +21,7 @@ public final class ProcessorThrottle {
   /** After so much load of one user, the node looks whether it is overloaded. */
   private static final long CHECK_BYTES = 1 << 20;
 
-  /** A report or a file weighs as much as so many bytes. */
+  /** A request for a status, for metrics or for a file adds this many bytes to its user's load. */
   private static final int REPORT_BYTES = 64 << 10;
 
   private final Sharing sharing;

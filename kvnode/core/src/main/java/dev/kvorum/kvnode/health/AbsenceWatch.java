@@ -31,7 +31,7 @@ public final class AbsenceWatch implements TimeAway {
   /** Longer steps count as this much, so that no sum overflows. */
   private static final long STEP_NANOS_MAX = Duration.ofDays(3_650).toNanos();
 
-  /** A tick that comes late proves no more running time than this. */
+  /** A tick that comes late proves that the node was awake for no longer than this. */
   private static final long TICK_NANOS_MAX = Duration.ofMillis(100).toNanos();
 
   private static final int MISSED_MAX = 8;
@@ -62,8 +62,8 @@ public final class AbsenceWatch implements TimeAway {
   /** The sum of the absences between which the node has run too briefly to catch up. */
   private long awayNanos;
 
-  /** The running time since the first of those absences, or since they became long. */
-  private long ranNanos;
+  /** How long the node was awake since the first of those absences, or since they became long. */
+  private long awakeNanos;
 
   /**
    * @param expectedLeadMillis how far the date that the node expects is ahead of the monotonic
@@ -156,7 +156,7 @@ public final class AbsenceWatch implements TimeAway {
     long gap = now - before.nanos();
     long slept = after.sleptNanos() - before.sleptNanos();
     long stepMillis = after.dateLeadMillis() - before.dateLeadMillis();
-    addRunningTime(Math.min(gap, TICK_NANOS_MAX), now);
+    addTimeAwake(Math.min(gap, TICK_NANOS_MAX), now);
     addAbsence(gap, now, "pause");
     if (slept >= SLEEP_NANOS_MIN) {
       stepMillis -= NANOSECONDS.toMillis(slept);
@@ -182,9 +182,9 @@ public final class AbsenceWatch implements TimeAway {
     }
   }
 
-  private void addRunningTime(long nanos, long now) {
-    ranNanos += nanos;
-    if (ranNanos >= CATCH_UP.toNanos()) {
+  private void addTimeAwake(long nanos, long now) {
+    awakeNanos += nanos;
+    if (awakeNanos >= CATCH_UP.toNanos()) {
       awayNanos = 0;
       if (dropsAllWrites) {
         caughtUpNanos = OptionalLong.of(now);
@@ -199,14 +199,14 @@ public final class AbsenceWatch implements TimeAway {
     }
     returnNanos = now;
     if (awayNanos == 0 && !dropsAllWrites) {
-      ranNanos = 0;
+      awakeNanos = 0;
     }
     awayNanos += nanos;
     if (awayNanos > LONG.toNanos()) {
       long millis = NANOSECONDS.toMillis(awayNanos);
       logLater(log -> log.wasAway(millis, sign));
       dropsAllWrites = true;
-      ranNanos = 0;
+      awakeNanos = 0;
       awayNanos = 0;
     }
   }

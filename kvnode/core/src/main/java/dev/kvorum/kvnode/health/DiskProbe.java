@@ -23,7 +23,7 @@ final class DiskProbe {
   private static final int SAMPLES = 5;
 
   private final Consumer<Runnable> probe;
-  private final LongSupplier runningNanos;
+  private final LongSupplier unpausedNanos;
   private final Deque<Long> samples = new ArrayDeque<>(Collections.nCopies(SAMPLES, 0L));
   private long begunAt;
   private boolean isUnderWay;
@@ -32,12 +32,12 @@ final class DiskProbe {
 
   /**
    * @param probe runs its argument when the disk has synced
-   * @param runningNanos a clock that stands while the process is paused
+   * @param unpausedNanos a clock that stands while the process is paused
    */
-  DiskProbe(Consumer<Runnable> probe, LongSupplier runningNanos) {
+  DiskProbe(Consumer<Runnable> probe, LongSupplier unpausedNanos) {
     this.probe = probe;
-    this.runningNanos = runningNanos;
-    begunAt = runningNanos.getAsLong();
+    this.unpausedNanos = unpausedNanos;
+    begunAt = unpausedNanos.getAsLong();
   }
 
   void tick() {
@@ -48,14 +48,14 @@ final class DiskProbe {
       samples.addLast(Math.max(0, ended.getAsLong() - begunAt));
       isHung &= samples.getLast() >= BACK_NANOS;
     }
-    long now = runningNanos.getAsLong();
+    long now = unpausedNanos.getAsLong();
     if (isUnderWay) {
       isHung |= now - begunAt >= HUNG_NANOS;
     } else if (now - begunAt >= EVERY_NANOS) {
       isUnderWay = true;
       begunAt = now;
       endedAt = OptionalLong.empty();
-      probe.accept(() -> endedAt = OptionalLong.of(runningNanos.getAsLong()));
+      probe.accept(() -> endedAt = OptionalLong.of(unpausedNanos.getAsLong()));
     }
   }
 
@@ -65,7 +65,7 @@ final class DiskProbe {
 
   /** The median of the last probes; while the disk hangs, how long it has. */
   long syncMillis() {
-    long waited = isUnderWay ? runningNanos.getAsLong() - begunAt : 0;
+    long waited = isUnderWay ? unpausedNanos.getAsLong() - begunAt : 0;
     long nanos =
         isHung
             ? Math.max(waited, samples.getLast())

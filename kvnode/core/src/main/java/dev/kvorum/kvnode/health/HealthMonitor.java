@@ -76,14 +76,14 @@ public final class HealthMonitor {
     this.map = map;
     this.known = known;
     this.sources = sources;
-    disk = new DiskProbe(sources.probeDisk(), this::runningNanos);
-    slowDisk = new Debouncer(0, RECOVERY_NANOS, runningNanos());
+    disk = new DiskProbe(sources.probeDisk(), this::unpausedNanos);
+    slowDisk = new Debouncer(0, RECOVERY_NANOS, unpausedNanos());
     nextAt = sources.clock().nanos();
   }
 
   /** A node has answered a ping. Thread-safe. */
   public void answered(long node, Optional<NodeHealth> health) {
-    answeredAt.put(node, runningNanos());
+    answeredAt.put(node, unpausedNanos());
     health.ifPresent(told -> known.set(node, told));
   }
 
@@ -92,13 +92,13 @@ public final class HealthMonitor {
       return;
     }
     nextAt = now + EVERY_NANOS;
-    long running = runningNanos();
+    long unpaused = unpausedNanos();
     List<Long> others =
         map.state().map(ClusterState::nodes).orElse(List.of()).stream()
             .map(NodeInfo::id)
             .filter(node -> node != self)
             .toList();
-    answeredAt.entrySet().removeIf(each -> running - each.getValue() > UNREACHED_NANOS);
+    answeredAt.entrySet().removeIf(each -> unpaused - each.getValue() > UNREACHED_NANOS);
     List<Long> reached = others.stream().filter(answeredAt::containsKey).toList();
     known.retain(node -> node == self || reached.contains(node));
     cutOff.keySet().retainAll(others);
@@ -108,11 +108,11 @@ public final class HealthMonitor {
         self,
         new NodeHealth(
             boot,
-            judgeDisk(others.size() + 1, reached, running),
+            judgeDisk(others.size() + 1, reached, unpaused),
             disk.syncMillis(),
             pausedPercent(now),
             reached,
-            others.stream().filter(node -> isCutOff(node, reached, running)).toList(),
+            others.stream().filter(node -> isCutOff(node, reached, unpaused)).toList(),
             damage.replicas(),
             damage.log(),
             damage.rebuilt(),
@@ -169,7 +169,7 @@ public final class HealthMonitor {
     return 100 * sum / PAUSES_WINDOW_NANOS;
   }
 
-  private long runningNanos() {
+  private long unpausedNanos() {
     return sources.clock().nanos() - sources.pausedNanos().getAsLong();
   }
 }

@@ -38,8 +38,8 @@ public final class WatchCursor {
   private @Nullable String text;
 
   /**
-   * @param keyspace its id: another one of the same name has other keys
-   * @param positions in the order of their hashes, of which they have all
+   * @param keyspace the id of the keyspace. A later keyspace with the same name has other keys
+   * @param positions sorted by their ranges of hashes. Together these ranges cover all hashes
    */
   public WatchCursor(long keyspace, List<WatchPosition> positions) {
     this.keyspace = keyspace;
@@ -71,7 +71,10 @@ public final class WatchCursor {
     return new WatchCursor(keyspace, page.advance(positions));
   }
 
-  /** The same, when the client may have seen all states that another cursor tells of. */
+  /**
+   * This cursor, with each {@link WatchPosition#seen} raised to that of another cursor. The watch
+   * goes on at the same changes, but only from replicas that have applied so much.
+   */
   WatchCursor havingSeen(WatchCursor other) {
     return combine(other, (own, theirs) -> own.havingSeen(theirs.seen()));
   }

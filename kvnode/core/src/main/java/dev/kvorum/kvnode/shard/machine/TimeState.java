@@ -9,15 +9,16 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * How a shard's time relates to the date. Part of the replicated state from feature level 6 on.
+ * How a shard's time relates to the date. It is part of the replicated state.
  *
- * <p>Invariant: unmeasured gaps don't overlap, and there is none beside a logged date. Otherwise
- * the same time would be counted twice.
+ * <p>Invariant: unmeasured gaps don't overlap, and while {@code date} is present, no gap is
+ * unmeasured. Otherwise the same time would be counted twice.
  *
  * @param date empty if the shard has gone on without an agreed date since it logged the last one
  * @param gaps that are not counted yet; of two with the same hashes, the older comes first
  * @param shiftedVersion of the latest merge that has shifted deadlines, or 0
- * @param history empty while the shard follows the rules of level 6
+ * @param history empty until the first {@link TimeCommand.LogDateWithHistory}. The log of 0.6.0 has
+ *     none
  */
 public record TimeState(
     Optional<LoggedDate> date,

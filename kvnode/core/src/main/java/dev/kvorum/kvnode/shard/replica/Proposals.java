@@ -184,7 +184,7 @@ final class Proposals implements StateMachine.Applied {
   void openShard() {
     if (ledInTerm != core.term() && core.leader() != HardState.NOBODY) {
       ledInTerm = core.term();
-      stampClock.beginTerm(core.leaderlessNanos(), runningNanos());
+      stampClock.beginTerm(core.leaderlessNanos(), unpausedNanos());
     }
     if (openedInTerm != core.term() && core.acceptsProposals()) {
       openedInTerm = core.term();
@@ -260,7 +260,7 @@ final class Proposals implements StateMachine.Applied {
    */
   private void holdTimeForEarlierTerms() {
     if (!core.leadsWithEarlierCommandsApplied()) {
-      stampClock.goOnFrom(machine.stampMillis(), runningNanos());
+      stampClock.goOnFrom(machine.stampMillis(), unpausedNanos());
     }
   }
 
@@ -297,11 +297,11 @@ final class Proposals implements StateMachine.Applied {
   /** The stamp that an entry would get now; negative while the shard has none. */
   long stamp() {
     stampClock.setApproachesDate(dateSchedule.map(DateSchedule::approachesDate).orElse(true));
-    return stampClock.next(context.clock().wallMillis(), runningNanos());
+    return stampClock.next(context.clock().wallMillis(), unpausedNanos());
   }
 
-  private long runningNanos() {
-    return context.runningTime().at(context.clock().nanos());
+  private long unpausedNanos() {
+    return context.unpausedTime().at(context.clock().nanos());
   }
 
   private OptionalLong leaderNode() {
@@ -334,7 +334,7 @@ final class Proposals implements StateMachine.Applied {
   }
 
   private boolean observeStamp() {
-    long now = runningNanos();
+    long now = unpausedNanos();
     stampClock.observe(machine.stampMillis(), now);
     return machine
         .shardState()

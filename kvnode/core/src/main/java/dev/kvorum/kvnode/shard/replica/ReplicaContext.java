@@ -23,7 +23,7 @@ import java.util.function.LongPredicate;
  * @param snapshotSenders permits for the snapshots that the node sends at a time
  * @param entries memory for the log entries of all replicas
  * @param inbound memory for the entries that followers have received
- * @param runningTime without the pauses of this process
+ * @param unpausedTime without the pauses of this process
  * @param damage that the engines have met
  * @param events logs what happens to the shards
  * @param comparisons takes the views that are compared
@@ -46,7 +46,7 @@ public record ReplicaContext(
     Semaphore snapshotSenders,
     EntryMemory entries,
     InboundEntries inbound,
-    RunningTime runningTime,
+    UnpausedTime unpausedTime,
     DamageReports damage,
     EventLog events,
     ComparisonListener comparisons,
@@ -84,7 +84,7 @@ public record ReplicaContext(
         SnapshotTransfer.permits(pressure.heap(), limits.chunkBytes()),
         new EntryMemory(limits.entryBytesMax(), pressure.heap().account(HeapShare.LOG_ENTRIES)),
         new InboundEntries(limits.entryBytesMax() / 2),
-        new RunningTime(clock.nanos()),
+        new UnpausedTime(clock.nanos()),
         new DamageReports(),
         events,
         comparisons,

@@ -177,7 +177,7 @@ final class ReplicaDriver {
     // The clock is read after the messages were taken and before they are handled: see
     // RaftCore.tick.
     long now = context.clock().nanos();
-    context.runningTime().at(now);
+    context.unpausedTime().at(now);
     if (isSealed) {
       return doSealedWork(now);
     }

@@ -24,7 +24,7 @@ final class EngineReads implements ReadLimit {
   /** A scan may hold several copies of the largest value before a share counts them. */
   private static final int HEAP_BYTES_PER_READ = 6 << 20;
 
-  /** A heap of this size has no room for those. */
+  /** The rest of the node needs this much heap, so only the heap above it counts for reads. */
   private static final int BASE_HEAP_BYTES = 40 << 20;
 
   /** 64 are more than a disk can serve at once; each may cost a thread while it waits. */

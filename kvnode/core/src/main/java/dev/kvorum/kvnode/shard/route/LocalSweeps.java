@@ -24,8 +24,9 @@ public final class LocalSweeps {
   /**
    * The sweeps of a leaderless replica.
    *
-   * @param nodes that it was compared with in the epoch: keys that it has taken over once stay
-   * @param wholeNanos when it was last compared with all others, in any epoch
+   * @param nodes all nodes that the replica was compared with in this epoch. Earlier sweeps count
+   *     too, because the replica keeps the keys that it has taken over
+   * @param wholeNanos when the replica was last compared with all other replicas, in any epoch
    */
   private record Sweeps(long epoch, Set<Long> nodes, OptionalLong wholeNanos) {
 
@@ -44,9 +45,9 @@ public final class LocalSweeps {
   }
 
   /**
-   * A leaderless replica has just compared its keys with those on other nodes.
+   * A leaderless replica has just compared its keys with the replicas on some other nodes.
    *
-   * @param isWhole whether on all that have a replica
+   * @param isWhole whether {@code nodes} includes every other node that has a replica of the shard
    */
   public void swept(long replica, long epoch, Collection<Long> nodes, boolean isWhole) {
     OptionalLong wholeNanos = isWhole ? OptionalLong.of(clock.nanos()) : OptionalLong.empty();

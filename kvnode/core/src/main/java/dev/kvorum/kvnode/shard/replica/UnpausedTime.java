@@ -3,11 +3,10 @@ package dev.kvorum.kvnode.shard.replica;
 import java.time.Duration;
 
 /**
- * The time that this process has run: monotonic time without its pauses. While a leader's process
- * is suspended, no client can prolong the life of a key. Told the time at every turn of a replica.
- * Thread-safe.
+ * Monotonic time without the pauses of this process. While a leader's process is suspended, no
+ * client can prolong the life of a key. Told the time at every turn of a replica. Thread-safe.
  */
-final class RunningTime {
+final class UnpausedTime {
 
   /** Between two turns less time passes, unless the process was suspended or starved. */
   private static final long PAUSE_NANOS = Duration.ofMillis(500).toNanos();
@@ -18,7 +17,7 @@ final class RunningTime {
   private long latest;
   private long paused;
 
-  RunningTime(long nowNanos) {
+  UnpausedTime(long nowNanos) {
     latest = nowNanos;
   }
 

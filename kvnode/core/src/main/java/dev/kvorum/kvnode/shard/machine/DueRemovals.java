@@ -11,7 +11,7 @@ public final class DueRemovals {
 
   private final StateMachine machine;
   private final ExpiryIndex expiryIndex;
-  private final ExpiryIndexUpgrade expiryUpgrade;
+  private final ExpiryIndexMigration expiryMigration;
   private final ChangeIndex changeIndex;
   private final RequestTables requestTables;
   private volatile long nextExpiryMillis = StoredValue.NEVER;
@@ -20,12 +20,12 @@ public final class DueRemovals {
   DueRemovals(
       StateMachine machine,
       ExpiryIndex expiryIndex,
-      ExpiryIndexUpgrade expiryUpgrade,
+      ExpiryIndexMigration expiryMigration,
       ChangeIndex changeIndex,
       RequestTables requestTables) {
     this.machine = machine;
     this.expiryIndex = expiryIndex;
-    this.expiryUpgrade = expiryUpgrade;
+    this.expiryMigration = expiryMigration;
     this.changeIndex = changeIndex;
     this.requestTables = requestTables;
   }
@@ -50,7 +50,7 @@ public final class DueRemovals {
     if (machine.shardState().filter(ShardState::isServing).isEmpty()) {
       return StoredValue.NEVER;
     }
-    return hasDeadlines() && !expiryUpgrade.isFinished() ? 0 : requestTables.nextExpiryMillis();
+    return hasDeadlines() && !expiryMigration.isFinished() ? 0 : requestTables.nextExpiryMillis();
   }
 
   /** The stamp of the oldest change in the history. */

@@ -28,8 +28,8 @@ public final class EngineKeys {
   /** The {@link RegisterState}. */
   static final byte[] REGISTERS = {0, 2};
 
-  /** The progress of the {@link ExpiryIndexUpgrade}. */
-  static final byte[] EXPIRY_UPGRADE = {0, 3};
+  /** The progress of the {@link ExpiryIndexMigration}. */
+  static final byte[] EXPIRY_MIGRATION = {0, 3};
 
   /** The {@link StoredJournal}. */
   public static final byte[] JOURNAL = {0, 4};

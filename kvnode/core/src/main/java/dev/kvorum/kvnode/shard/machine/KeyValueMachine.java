@@ -39,7 +39,7 @@ public final class KeyValueMachine implements StateMachine {
   private final Optional<ShardState> founding;
   private final VersionedValues versionedValues;
   private final ExpiryIndex expiryIndex;
-  private final ExpiryIndexUpgrade expiryUpgrade;
+  private final ExpiryIndexMigration expiryMigration;
   private final ShardTime time;
   private final ReadyEntries readyEntries;
   private final ChangeIndex changeIndex;
@@ -79,9 +79,9 @@ public final class KeyValueMachine implements StateMachine {
     versionedValues =
         new VersionedValues(engine, changeIndex, transactions.locks(), this::nextVersion);
     expiryIndex = new ExpiryIndex(engine, versionedValues);
-    expiryUpgrade = new ExpiryIndexUpgrade(engine, expiryIndex, versionedValues);
+    expiryMigration = new ExpiryIndexMigration(engine, expiryIndex, versionedValues);
     time = new ShardTime(expiryIndex, versionedValues);
-    removals = new DueRemovals(this, expiryIndex, expiryUpgrade, changeIndex, requestTables);
+    removals = new DueRemovals(this, expiryIndex, expiryMigration, changeIndex, requestTables);
     readyEntries = new ReadyEntries(engine, shardLineage);
     tables = Stream.of(RowKind.values()).flatMap(kind -> tableOf(kind).stream()).toList();
     reload();
@@ -90,7 +90,7 @@ public final class KeyValueMachine implements StateMachine {
   private Optional<ShardTable> tableOf(RowKind kind) {
     return switch (kind) {
       case VALUE, EXPIRY, CHANGED_VALUE -> Optional.empty(); // only the engine has these
-      case STATE -> Optional.of(expiryUpgrade); // the machine itself keeps the rest of the state
+      case STATE -> Optional.of(expiryMigration); // the machine itself keeps the rest of the state
       case IDEMPOTENCY_KEY -> Optional.of(requestTables.keys());
       case CHANGE -> Optional.of(changeIndex); // only the watermarks of the history
       case WRITER -> Optional.of(requestTables.writers());
@@ -301,7 +301,7 @@ public final class KeyValueMachine implements StateMachine {
     int rowsMax = command.rowsMax();
     expiryIndex.expire(own, counters.stampMillis(), rowsMax, batch);
     if (command.cleansUp()) {
-      expiryUpgrade.step(own, counters.stampMillis(), rowsMax, batch);
+      expiryMigration.step(own, counters.stampMillis(), rowsMax, batch);
       requestTables.expire(counters.stampMillis(), batch);
     }
     changeIndex.trim(

@@ -33,7 +33,7 @@ public sealed interface LogCommand permits LogCommand.OfRaft, ShardCommand, LogC
    *
    * @param rowsMax of the expiry index
    * @param cleansUp whether it also drops expired records of requests, and takes a step of the
-   *     {@link ExpiryIndexUpgrade}. False only in a log from before 0.6.0
+   *     {@link ExpiryIndexMigration}. False only in a log from before 0.6.0
    * @param catchUpMillis a time to which a shard without deadlines jumps first, if it is later.
    *     Only such a log has one, before a merge
    */

@@ -21,8 +21,8 @@ import java.util.function.LongSupplier;
  * life is prolonged again and again needs one row, which {@link ExpiryIndex} moves when it is due.
  * All replicas, not only the leader, read the data that the rows depend on.
  *
- * <p>Once the {@link ExpiryIndexUpgrade} has begun, a value has the time of its row, and the row is
- * removed with the key or its deadline.
+ * <p>Once the {@link ExpiryIndexMigration} has begun, a value has the time of its row, and the row
+ * is removed with the key or its deadline.
  */
 final class VersionedValues {
 

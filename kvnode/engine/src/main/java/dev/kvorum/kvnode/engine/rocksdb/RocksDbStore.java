@@ -53,13 +53,13 @@ public final class RocksDbStore implements EngineStore {
   /** Replicas whose families were opened without compactions. */
   private final Set<Long> uncompacted = new HashSet<>();
 
-  private final IndexUpgrade indexUpgrade;
+  private final IndexMigration indexMigration;
   private final MemoryShare joinedBatches;
   private boolean closed;
 
   private RocksDbStore(SharedDatabase sharedDatabase, RocksDbOptions options, MemoryShare heap) {
     joinedBatches = heap.remainder();
-    indexUpgrade = new IndexUpgrade(options.blockCacheBytes());
+    indexMigration = new IndexMigration(options.blockCacheBytes());
     this.sharedDatabase = sharedDatabase;
   }
 
@@ -166,7 +166,7 @@ public final class RocksDbStore implements EngineStore {
     try {
       engines.forEach(CoalescingEngine::writePending);
       used.forEach(family -> family.adaptCompactions(roomBytes, keptFreeBytes));
-      indexUpgrade.advance(used, roomBytes - keptFreeBytes);
+      indexMigration.advance(used, roomBytes - keptFreeBytes);
     } finally {
       used.forEach(ColumnFamily::release);
     }
@@ -197,7 +197,7 @@ public final class RocksDbStore implements EngineStore {
       return;
     }
     closed = true;
-    indexUpgrade.close();
+    indexMigration.close();
     sharedDatabase.failure().flushBeforeClose(families.values());
     sharedDatabase.releaseDiscarded();
     families.values().forEach(ColumnFamily::release);

@@ -75,7 +75,7 @@ class LargeFilesTest {
   void oldFilesArePartitionedIfTheirFiltersDoNotFit() {
     open(MIB, MIB);
     assertTrue(family.unpartitionedBytes() > MIB);
-    try (var upgrade = new IndexUpgrade(MIB)) {
+    try (var upgrade = new IndexMigration(MIB)) {
       upgrade.advance(List.of(family), Long.MAX_VALUE);
       // On this thread: another one would crash the JVM if it outlived the database.
       long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();

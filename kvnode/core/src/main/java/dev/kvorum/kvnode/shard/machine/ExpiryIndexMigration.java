@@ -10,17 +10,17 @@ import dev.kvorum.kvnode.meta.shards.HashRange;
 import java.util.Optional;
 
 /**
- * Brings a shard's expiry index to feature level 3, where each key with a deadline has one row and
- * no other key has any. Below that level a row stays until it is due.
+ * Migrates an expiry index that 0.2.0 has stored, in which a row stays until it is due. Afterwards
+ * each key with a deadline has one row, and no other key has any.
  *
- * <p>The upgrade begins at the first {@link CommandCodec#cleanUp} in the shard's log, so all
+ * <p>The migration begins at the first {@link CommandCodec#cleanUp} in the shard's log, so all
  * replicas and replays agree on it. Each such command repairs the next rows. The child of a split
- * and a shard that has absorbed another one upgrade again.
+ * and a shard that has absorbed another one migrate again.
  *
  * <p>In the engine: u8 format, u32 length and the engine key of the next row, which is empty at the
  * end.
  */
-final class ExpiryIndexUpgrade implements ShardTable {
+final class ExpiryIndexMigration implements ShardTable {
   private static final byte FORMAT = 1;
   private static final byte[] FINISHED = {};
 
@@ -28,10 +28,10 @@ final class ExpiryIndexUpgrade implements ShardTable {
   private final ExpiryIndex index;
   private final VersionedValues values;
 
-  /** Empty until the upgrade has begun. */
+  /** Empty until the migration has begun. */
   private Optional<byte[]> nextRow = Optional.empty();
 
-  ExpiryIndexUpgrade(Engine engine, ExpiryIndex index, VersionedValues values) {
+  ExpiryIndexMigration(Engine engine, ExpiryIndex index, VersionedValues values) {
     this.engine = engine;
     this.index = index;
     this.values = values;
@@ -41,11 +41,14 @@ final class ExpiryIndexUpgrade implements ShardTable {
   public void reload(Engine engine, HashRange own) {
     setNextRow(
         engine
-            .get(EngineKeys.EXPIRY_UPGRADE)
+            .get(EngineKeys.EXPIRY_MIGRATION)
             .map(
                 bytes ->
                     WireBuffer.read(
-                        bytes, "an expiry upgrade", FORMAT, in -> WireBuffer.bytes(in))));
+                        bytes,
+                        "the migration of an expiry index",
+                        FORMAT,
+                        in -> WireBuffer.bytes(in))));
   }
 
   boolean isFinished() {
@@ -56,7 +59,7 @@ final class ExpiryIndexUpgrade implements ShardTable {
   void step(HashRange own, long nowMillis, int rowsMax, Batch batch) {
     if (!isFinished()) {
       byte[] next = repair(own, nowMillis, rowsMax, batch);
-      batch.put(EngineKeys.EXPIRY_UPGRADE, new WireBuffer().u8(FORMAT).bytes(next).done());
+      batch.put(EngineKeys.EXPIRY_MIGRATION, new WireBuffer().u8(FORMAT).bytes(next).done());
       setNextRow(Optional.of(next));
     }
   }
@@ -67,7 +70,7 @@ final class ExpiryIndexUpgrade implements ShardTable {
   @Override
   public void absorb(Merge merge, Batch batch) {
     if (nextRow.isPresent()) {
-      batch.delete(EngineKeys.EXPIRY_UPGRADE);
+      batch.delete(EngineKeys.EXPIRY_MIGRATION);
       setNextRow(Optional.empty());
     }
   }

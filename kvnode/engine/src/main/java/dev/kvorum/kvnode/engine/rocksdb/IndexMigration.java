@@ -11,9 +11,9 @@ import java.util.concurrent.Executors;
  * the cache. These are not partitioned, so each miss reads megabytes, and a replica without writes
  * would keep them for good.
  */
-final class IndexUpgrade implements AutoCloseable {
+final class IndexMigration implements AutoCloseable {
 
-  private static final System.Logger LOG = System.getLogger(IndexUpgrade.class.getName());
+  private static final System.Logger LOG = System.getLogger(IndexMigration.class.getName());
   private static final long RETRY_NANOS = Duration.ofMinutes(1).toNanos();
 
   private final long keptBytesMax;
@@ -23,7 +23,7 @@ final class IndexUpgrade implements AutoCloseable {
   private volatile boolean isRunning;
   private volatile long nextNanos = System.nanoTime();
 
-  IndexUpgrade(long blockCacheBytes) {
+  IndexMigration(long blockCacheBytes) {
     keptBytesMax = blockCacheBytes / 2;
   }
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** From the first cleanup in a shard's log on, no row of the expiry index outlives its key. */
-class ExpiryIndexUpgradeTest {
+class ExpiryIndexMigrationTest {
   private static final long MONTH = Duration.ofDays(30).toMillis();
   private OpenEngines engines;
   private KeyValueMachine machine;

@@ -47,12 +47,12 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <ycsb.version>0.17.0</ycsb.version>
     <!-- The operator framework brings this Fabric8; no other fits it. -->
-    <operator-framework.version>5.2.3</operator-framework.version>
-    <fabric8.version>7.5.2</fabric8.version>
+    <operator-framework.version>5.5.0</operator-framework.version>
+    <fabric8.version>7.8.0</fabric8.version>
     <slf4j.version>2.0.20</slf4j.version>
     <junit.version>5.14.5</junit.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <!-- Spotless fails with 1.37, and version 2 has another style. -->
+    <!-- Spotless fails with 1.37, and version 2 formats a quarter of the files differently. -->
     <google-java-format.version>1.36.1</google-java-format.version>
     <error-prone.version>2.54.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
@@ -135,7 +135,7 @@
       </dependency>
       <dependency>
         <groupId>io.javaoperatorsdk</groupId>
-        <artifactId>operator-framework</artifactId>
+        <artifactId>operator-framework-core</artifactId>
         <version>${operator-framework.version}</version>
       </dependency>
       <dependency>

@@ -22,7 +22,7 @@
     </dependency>
     <dependency>
       <groupId>io.javaoperatorsdk</groupId>
-      <artifactId>operator-framework</artifactId>
+      <artifactId>operator-framework-core</artifactId>
       <exclusions>
         <exclusion>
           <!-- The JDK's own client does, and is there. -->
@@ -108,25 +108,6 @@
   <build>
     <finalName>operator</finalName>
     <plugins>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <proc>full</proc>
-              <annotationProcessorPaths combine.self="override">
-                <path>
-                  <!-- Lists the reconcilers for the framework. -->
-                  <groupId>io.javaoperatorsdk</groupId>
-                  <artifactId>operator-framework</artifactId>
-                  <version>${operator-framework.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>

@@ -7,7 +7,6 @@ import dev.kvorum.operator.reconcile.OperatorMetrics;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -22,8 +21,6 @@ import picocli.CommandLine.Option;
     showDefaultValues = true,
     description = "Reconciles the KVCluster resources of a Kubernetes cluster.")
 public final class Main implements Callable<Integer> {
-
-  private static final Duration STOP = Duration.ofSeconds(10);
 
   @Option(
       names = "--namespaces",
@@ -88,10 +85,10 @@ public final class Main implements Callable<Integer> {
           new CommandLine(this), "port " + port + " can't be used: " + e.getMessage(), e);
     }
     if (leaseNamespace.isEmpty()) {
-      start.run().installShutdownHook(STOP);
+      start.run().installShutdownHook();
     } else {
-      // With leader election the framework has no orderly stop: a reconciliation may end at any
-      // point.
+      // The framework's hook would deadlock when a lost Lease ends the process. So there is no
+      // orderly stop: a reconciliation may end at any point.
       new LeaseRelease(client, leaseNamespace, name).releaseAtShutdown();
       start.run();
     }

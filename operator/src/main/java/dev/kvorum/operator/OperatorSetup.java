@@ -69,6 +69,8 @@ public record OperatorSetup(String name, Set<String> namespaces, String leaseNam
   }
 
   /** Returns an operator that isn't started yet. */
+  // With the builder of LeaderElectionConfiguration, an operator that loses the Lease would go on.
+  @SuppressWarnings("removal")
   public Operator operator(
       KubernetesClient client, NodeAdminClient admin, OperatorMetrics metrics) {
     var cleanup = new DeletedResourceCleanup();

@@ -39,6 +39,8 @@ import java.util.stream.Stream;
     name = "kvkeyspace",
     fieldManager = ObjectNames.OPERATOR,
     triggerReconcilerOnAllEvents = true)
+// The successor of PrimaryUpdateAndCacheUtils fills a cache that can list deleted resources.
+@SuppressWarnings("removal")
 public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
   static final String FINALIZER = KVCluster.GROUP + "/drop-keyspace";
 

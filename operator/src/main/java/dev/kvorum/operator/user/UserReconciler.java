@@ -42,6 +42,8 @@ import java.util.stream.Stream;
     name = "kvuser",
     fieldManager = ObjectNames.OPERATOR,
     triggerReconcilerOnAllEvents = true)
+// The successor of PrimaryUpdateAndCacheUtils fills a cache that can list deleted resources.
+@SuppressWarnings("removal")
 public final class UserReconciler implements Reconciler<KVUser> {
 
   static final String FINALIZER = KVCluster.GROUP + "/revoke-tokens";

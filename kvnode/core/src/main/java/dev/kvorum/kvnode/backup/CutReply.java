@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.backup;
 
+import dev.kvorum.kvnode.shard.machine.AttemptCodec;
 import dev.kvorum.kvnode.shard.machine.StepCodec;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
@@ -37,13 +38,14 @@ public sealed interface CutReply {
   record Decisions(Map<AttemptId, Tickets> tickets) implements CutReply {
     WireBuffer write(WireBuffer out) {
       out.u32(tickets.size());
-      tickets.forEach((attempt, some) -> StepCodec.tickets(some, StepCodec.attempt(attempt, out)));
+      tickets.forEach(
+          (attempt, some) -> StepCodec.tickets(some, AttemptCodec.attempt(attempt, out)));
       return out;
     }
 
     static Decisions read(ByteBuffer in) {
       Map<AttemptId, Tickets> tickets = new TreeMap<>();
-      WireBuffer.list(in, each -> Map.entry(StepCodec.attempt(each), StepCodec.tickets(each)))
+      WireBuffer.list(in, each -> Map.entry(AttemptCodec.attempt(each), StepCodec.tickets(each)))
           .forEach(entry -> tickets.put(entry.getKey(), entry.getValue()));
       return new Decisions(tickets);
     }
@@ -74,10 +76,10 @@ public sealed interface CutReply {
           case Done _ -> out.u8(1);
           case NotLeader(OptionalLong leader) -> out.u8(2).optional(leader);
           case Held held when held.shard().wallAheadMillis() != 0 ->
-              StepCodec.attempts(
+              AttemptCodec.attempts(
                   held.openAttempts(), write(held, out.u8(11).u64(held.shard().wallAheadMillis())));
           case Held held when held.openAttempts().isEmpty() -> write(held, out.u8(3));
-          case Held held -> StepCodec.attempts(held.openAttempts(), write(held, out.u8(9)));
+          case Held held -> AttemptCodec.attempts(held.openAttempts(), write(held, out.u8(9)));
           case Decisions decisions -> decisions.write(out.u8(10));
           case Confirmed(long heldNanos) -> out.u8(4).u64(heldNanos);
           case Page(byte[] encoded) -> out.u8(5).bytes(encoded);
@@ -106,14 +108,14 @@ public sealed interface CutReply {
       case 6 -> new InUse();
       case 7 -> new Gone();
       case 8 -> new Failed(WireBuffer.text(in));
-      case 9 -> new Held(readShard(in), WireBuffer.flag(in), StepCodec.attempts(in));
+      case 9 -> new Held(readShard(in), WireBuffer.flag(in), AttemptCodec.attempts(in));
       case 10 -> Decisions.read(in);
       case 11 -> {
         long wallAheadMillis = in.getLong();
         yield new Held(
             readShard(in).withWallAhead(wallAheadMillis),
             WireBuffer.flag(in),
-            StepCodec.attempts(in));
+            AttemptCodec.attempts(in));
       }
       case 12 -> new HistoryGone();
       default -> throw new IllegalArgumentException("cut reply " + kind + ": from a newer version");

@@ -2,9 +2,9 @@ package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.peer.PeerRequestKind;
+import dev.kvorum.kvnode.shard.machine.AttemptCodec;
 import dev.kvorum.kvnode.shard.machine.LockPage;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
-import dev.kvorum.kvnode.shard.machine.StepCodec;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
@@ -102,7 +102,7 @@ public sealed interface CutRequest {
               out.u64(cut).u64(shard).u64(atMillis);
           case Confirm(long cut, long shard, long term) -> out.u64(cut).u64(shard).u64(term);
           case GetDecisions(long cut, long shard, List<AttemptId> attempts) ->
-              StepCodec.attempts(attempts, out.u64(cut).u64(shard));
+              AttemptCodec.attempts(attempts, out.u64(cut).u64(shard));
           case SetCommits(long cut, long shard, CutReply.Decisions commits) ->
               commits.write(out.u64(cut).u64(shard));
           case ReadPage(
@@ -142,7 +142,8 @@ public sealed interface CutRequest {
             new Hold(in.getLong(), in.getLong(), in.getLong(), Purpose.INCREMENT);
         case SNAPSHOT_HOLD -> new Hold(in.getLong(), in.getLong(), in.getLong(), Purpose.SNAPSHOT);
         case CUT_CONFIRM -> new Confirm(in.getLong(), in.getLong(), in.getLong());
-        case CUT_DECISIONS -> new GetDecisions(in.getLong(), in.getLong(), StepCodec.attempts(in));
+        case CUT_DECISIONS ->
+            new GetDecisions(in.getLong(), in.getLong(), AttemptCodec.attempts(in));
         case CUT_COMMITS -> new SetCommits(in.getLong(), in.getLong(), CutReply.Decisions.read(in));
         case CUT_PAGE, INCREMENT_PAGE ->
             new ReadPage(

@@ -2,8 +2,8 @@ package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.meta.Recoveries.Source;
 import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.shard.machine.AttemptCodec;
 import dev.kvorum.kvnode.shard.machine.FillPosition;
-import dev.kvorum.kvnode.shard.machine.StepCodec;
 import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import java.nio.ByteBuffer;
@@ -46,9 +46,9 @@ public sealed interface RecoveryRequest {
       case ReadLocks(Source source, HashRange range, String cursor) ->
           write(source, out.u8(3)).hashes(range).text(cursor);
       case AskSurvivor(Source source, List<AttemptId> attempts) ->
-          StepCodec.attempts(attempts, write(source, out.u8(4)));
+          AttemptCodec.attempts(attempts, write(source, out.u8(4)));
       case AskLeader(long shard, List<AttemptId> attempts) ->
-          StepCodec.attempts(attempts, out.u8(5).u64(shard));
+          AttemptCodec.attempts(attempts, out.u8(5).u64(shard));
       case GetProgress(long shard) -> out.u8(6).u64(shard);
     };
   }
@@ -64,8 +64,8 @@ public sealed interface RecoveryRequest {
               in.getLong(),
               FillPosition.decode(WireBuffer.bytes(in)));
       case 3 -> new ReadLocks(source(in), WireBuffer.hashes(in), WireBuffer.text(in));
-      case 4 -> new AskSurvivor(source(in), StepCodec.attempts(in));
-      case 5 -> new AskLeader(in.getLong(), StepCodec.attempts(in));
+      case 4 -> new AskSurvivor(source(in), AttemptCodec.attempts(in));
+      case 5 -> new AskLeader(in.getLong(), AttemptCodec.attempts(in));
       case 6 -> new GetProgress(in.getLong());
       default ->
           throw new IllegalArgumentException("recovery request " + kind + ": from a newer version");

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.control;
 import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RegisterCommand;
+import dev.kvorum.kvnode.shard.machine.RegisterMachine;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.replica.Contradictions;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
@@ -62,7 +63,7 @@ final class EpochFollower {
     if (!replica.isOnlyMemberWithAllApplied()) {
       return false;
     }
-    if (replica.machine().registers().orElseThrow().hasMissedDeletions(shard.deletions())) {
+    if (RegisterMachine.of(replica.machine()).hasMissedDeletions(shard.deletions())) {
       contradictions.lostWrites(
           shard.id(), "the shard has forgotten deletions that this replica had confirmed");
       return false;

@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.meta.balance.ClusterObservation.LeaderlessReport;
 import dev.kvorum.kvnode.meta.nodes.NodeCapacity;
 import dev.kvorum.kvnode.meta.shards.UnwrittenShard;
 import dev.kvorum.kvnode.raft.RaftStatus;
+import dev.kvorum.kvnode.shard.machine.RegisterMachine;
 import dev.kvorum.kvnode.shard.machine.RegisterState;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.ShardState.Frozen;
@@ -191,7 +192,7 @@ public final class NodeReporter {
   }
 
   private LeaderlessReport leaderless(RaftReplica replica) {
-    RegisterState known = replica.machine().registers().orElseThrow().registerState();
+    RegisterState known = RegisterMachine.of(replica.machine()).registerState();
     return new LeaderlessReport(
         known.comparedEpoch(),
         known.wholeEpoch(),

@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.replica.TimeAway;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,9 +47,16 @@ public final class AbsenceWatch implements TimeAway {
   /** Time that the monotonic clock has not counted, and when the node noticed that. */
   private record Missed(long noticedNanos, long nanos) {}
 
+  /** Gets what the watch has noticed, for the node's log. */
+  public interface Listener {
+    void clockJump(long millis);
+
+    void wasAway(long millis, String sign);
+  }
+
   private final Clock clock;
   private final LongSupplier expectedLeadMillis;
-  private final List<Consumer<EventLog>> unlogged = new ArrayList<>();
+  private final List<Consumer<Listener>> unlogged = new ArrayList<>();
   private volatile Reading last;
   private volatile boolean hasTicked;
   private volatile long returnNanos;
@@ -111,8 +117,8 @@ public final class AbsenceWatch implements TimeAway {
   }
 
   /** On the replica thread, at every tick. */
-  public void tick(EventLog log) {
-    List<Consumer<EventLog>> events;
+  public void tick(Listener log) {
+    List<Consumer<Listener>> events;
     synchronized (this) {
       look();
       hasTicked = true;
@@ -223,7 +229,7 @@ public final class AbsenceWatch implements TimeAway {
     missed = List.copyOf(all);
   }
 
-  private void logLater(Consumer<EventLog> event) {
+  private void logLater(Consumer<Listener> event) {
     if (unlogged.size() < UNLOGGED_MAX) {
       unlogged.add(event);
     }

@@ -133,7 +133,6 @@ final class HostingFeature implements NodeFeature {
         node.meter().roundTrips(),
         node.map(),
         node.platform().background(),
-        node.platform().scheduler(),
         node.options().limits(),
         node.meter().movedBytes(),
         node.pressure(),

@@ -33,6 +33,7 @@ import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
 import dev.kvorum.kvnode.shard.hosting.RepairOptions;
 import dev.kvorum.kvnode.shard.hosting.RepairPolicy;
 import dev.kvorum.kvnode.shard.machine.JournalMemory;
+import dev.kvorum.kvnode.shard.machine.RegisterMachine;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.ComparisonListener;
 import dev.kvorum.kvnode.shard.replica.EventLog;
@@ -126,7 +127,6 @@ final class OfflineReplicas implements AutoCloseable {
             new RoundTrips(),
             map,
             background.queues(),
-            scheduler,
             ReplicaContext.Limits.DEFAULT,
             new MovedBytes(),
             NodePressure.withoutPeers(),
@@ -244,7 +244,7 @@ final class OfflineReplicas implements AutoCloseable {
       Condition ofFiles = damage.isPresent() ? Condition.DAMAGED : ofLog;
       local
           .leaderlessReplica(shard.id())
-          .flatMap(replica -> replica.machine().registers())
+          .flatMap(replica -> replica.machine().as(RegisterMachine.class))
           .filter(machine -> machine.shardState().isPresent())
           .ifPresent(machine -> pagers.add(new ReplicaPager(machine, node(), ofFiles, report)));
     }

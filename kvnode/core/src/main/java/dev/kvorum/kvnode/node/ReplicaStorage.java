@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.ReplicaOptions;
+import dev.kvorum.kvnode.shard.replica.SnapshotFiles;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import java.security.SecureRandom;
 import java.util.Optional;
@@ -92,13 +93,13 @@ sealed class ReplicaStorage implements LocalReplicas.Storage permits OfflineStor
   @Override
   public void deleteFiles(long replica) {
     engines.drop(replica);
-    context.clearSnapshots(other -> other != replica);
+    SnapshotFiles.keepOnly(context, other -> other != replica);
   }
 
   @Override
   public void deleteAllFilesExcept(Set<Long> replicas) {
     engines.stores().dropAllExcept(replicas);
-    context.clearSnapshots(replicas::contains);
+    SnapshotFiles.keepOnly(context, replicas::contains);
   }
 
   /** Meta's shard is in no keyspace, and small: it is kept in memory. */

@@ -132,7 +132,6 @@ class OperationCoordinatorTest {
             new RoundTrips(),
             map,
             TestQueues.immediate(),
-            _ -> {},
             ReplicaContext.Limits.DEFAULT,
             new MovedBytes(),
             NodePressure.withoutPeers(),
@@ -141,7 +140,7 @@ class OperationCoordinatorTest {
     ShardDescriptor shard = FORMED.shard(ShardDescriptor.META).orElseThrow();
     long replica = shard.replicaOn(SELF).orElseThrow();
     meta =
-        new ReplicaOpener(replicaContext, RaftOptions.DEFAULT)
+        new ReplicaOpener(replicaContext, _ -> {}, RaftOptions.DEFAULT)
             .open(
                 new ReplicaOpener.Opening(
                     shard,

@@ -158,7 +158,7 @@ public final class LocalReplicas {
     backgroundQueues = context.background();
     this.replicaScheduler = replicaScheduler;
     this.storage = storage;
-    var opener = new ReplicaOpener(context, options);
+    var opener = new ReplicaOpener(context, replicaScheduler, options);
     dependencies = new Dependencies(wal, this::review);
     replicas = new HostedReplicas(wal::hasTombstone);
     lineage = new LocalLineage(self, wal::hasTombstone, map::isSurvivor, dependencies);

@@ -21,6 +21,7 @@ import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.ReplicaOptions;
 import dev.kvorum.kvnode.shard.replica.ReplicaOptions.Keeping;
 import dev.kvorum.kvnode.shard.replica.SnapshotFiles;
+import dev.kvorum.kvnode.shard.replica.Wakeup;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;
@@ -36,11 +37,14 @@ import java.util.Optional;
 public final class ReplicaOpener {
 
   private final ReplicaContext context;
+  private final Wakeup wakeup;
   private final RaftOptions raft;
   private final Map<Long, RecoveredReplica> recovered = new HashMap<>();
 
-  public ReplicaOpener(ReplicaContext context, RaftOptions raft) {
+  public ReplicaOpener(ReplicaContext context, Wakeup wakeup, RaftOptions raft) {
+
     this.context = context;
+    this.wakeup = wakeup;
     this.raft = raft;
     for (RecoveredReplica replica : context.wal().recovered()) {
       recovered.put(replica.replica(), replica);
@@ -126,6 +130,7 @@ public final class ReplicaOpener {
         new RaftReplica(
             options,
             context,
+            wakeup,
             stateMachineFactory.make(engine, hasState && isOfFounder(log.base())),
             restored(log, engine.appliedIndex()),
             log.base().state());

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.JournalPosition;
 import dev.kvorum.kvnode.shard.machine.KeyJournal;
 import dev.kvorum.kvnode.shard.machine.RegisterCommand;
+import dev.kvorum.kvnode.shard.machine.RegisterMachine;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.time.Duration;
 import java.util.HashSet;
@@ -49,7 +50,7 @@ final class ReplicaCatchUp {
   ReplicaCatchUp(RaftReplica replica, Absences absences) {
     this.replica = replica;
     this.absences = absences;
-    journal = replica.machine().registers().orElseThrow().journal();
+    journal = RegisterMachine.of(replica.machine()).journal();
   }
 
   /** Whether the replica has all writes of the nodes that it reaches, by their journals. */
@@ -66,7 +67,7 @@ final class ReplicaCatchUp {
    * of a new epoch: only that lets replicas change and deletions be forgotten (rules L7 to L9).
    */
   boolean suffices(ShardDescriptor shard) {
-    return replica.machine().registers().orElseThrow().registerState().wholeEpoch() == shard.epoch()
+    return RegisterMachine.of(replica.machine()).registerState().wholeEpoch() == shard.epoch()
         && gaps(shard).isEmpty();
   }
 

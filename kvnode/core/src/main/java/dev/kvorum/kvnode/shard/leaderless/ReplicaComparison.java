@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.leaderless.Round;
 import dev.kvorum.kvnode.leaderless.Version;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.RegisterCommand;
+import dev.kvorum.kvnode.shard.machine.RegisterMachine;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterReader;
 import dev.kvorum.kvnode.shard.machine.RegisterState;
@@ -184,7 +185,7 @@ final class ReplicaComparison {
    * @param isWhole whether it was compared with all others
    */
   boolean recordEnd(boolean isWhole) {
-    RegisterState known = replica.machine().registers().orElseThrow().registerState();
+    RegisterState known = RegisterMachine.of(replica.machine()).registerState();
     boolean isKnown =
         known.comparedEpoch() == shard.epoch()
             && (!isWhole || known.wholeEpoch() == shard.epoch())
@@ -198,8 +199,7 @@ final class ReplicaComparison {
    */
   boolean forgetDeletions() {
     boolean isDone =
-        replica.machine().registers().orElseThrow().registerState().comparedEpoch()
-            == shard.epoch();
+        RegisterMachine.of(replica.machine()).registerState().comparedEpoch() == shard.epoch();
     if (isDone || shard.deletions().forgotten() == 0) {
       return true;
     }

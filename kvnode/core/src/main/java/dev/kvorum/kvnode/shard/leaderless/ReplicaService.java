@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.shard.machine.KeyJournal;
 import dev.kvorum.kvnode.shard.machine.RegisterCommand;
+import dev.kvorum.kvnode.shard.machine.RegisterMachine;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterReader;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
@@ -189,7 +190,7 @@ public final class ReplicaService implements RequestHandler {
 
   /** The time is above all writes that the replica refuses as too old. */
   private Function<List<RegisterValue>, ReplicaReply> versionsOf(RaftReplica replica) {
-    long closed = replica.machine().registers().orElseThrow().registerState().bounds().closed();
+    long closed = RegisterMachine.of(replica.machine()).registerState().bounds().closed();
     return values -> {
       List<RegisterValue> withoutValues = new ArrayList<>(values);
       withoutValues.replaceAll(ReplicaService::withoutValue);

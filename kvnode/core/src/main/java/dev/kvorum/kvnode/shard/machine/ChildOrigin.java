@@ -37,7 +37,9 @@ public record ChildOrigin(
    */
   public Batch firstBatch(long index, Engine parent) {
     Batch batch = new Batch(index);
-    batch.put(EngineKeys.SHARD, child.firstState(settings).encode());
+    batch.put(
+        EngineKeys.SHARD,
+        ShardState.begin(child.id(), child.range(), child.epoch(), settings).encode());
     batch.put(EngineKeys.COUNTERS, counters.encode());
     for (RowKind kind : RowKind.values()) {
       if (kind.reshaping == RowKind.Reshaping.IN_ONE_BATCH) {

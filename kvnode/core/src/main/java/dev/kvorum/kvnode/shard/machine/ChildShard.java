@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.shard.machine;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.meta.shards.IntendedRole;
 import dev.kvorum.kvnode.meta.shards.Placement;
-import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import dev.kvorum.kvnode.raft.Membership;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,11 +23,6 @@ public record ChildShard(long id, HashRange range, long epoch, List<Placement> r
 
   public ChildShard {
     replicas = List.copyOf(replicas);
-  }
-
-  /** The state before the first entry. */
-  ShardState firstState(ShardSettings settings) {
-    return ShardState.begin(id, range, epoch, settings);
   }
 
   /** The id of the child's replica on a node, if it gets one. */

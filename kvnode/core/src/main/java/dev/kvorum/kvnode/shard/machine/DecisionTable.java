@@ -129,7 +129,7 @@ public final class DecisionTable implements ShardTable {
 
   /** Little-endian: u8 format, the attempt, u8 1 and the outcome if it has one, the tickets. */
   private static byte[] encode(AttemptId attempt, Outcome.Decided decided) {
-    WireBuffer out = StepCodec.attempt(attempt, new WireBuffer().u8(FORMAT));
+    WireBuffer out = AttemptCodec.attempt(attempt, new WireBuffer().u8(FORMAT));
     out.u8(decided.outcome().isPresent() ? 1 : 0);
     decided.outcome().ifPresent(outcome -> KeptOutcomes.encode(outcome, out));
     return StepCodec.tickets(decided.tickets(), out).done();
@@ -143,7 +143,7 @@ public final class DecisionTable implements ShardTable {
             FORMAT,
             in ->
                 Map.entry(
-                    StepCodec.attempt(in),
+                    AttemptCodec.attempt(in),
                     new Outcome.Decided(outcome(in), StepCodec.tickets(in))));
     remember(found.getKey(), found.getValue());
   }

@@ -136,14 +136,14 @@ public final class EngineKeys {
 
   /** The locks of an attempt after the big-endian hash of their partition. */
   static byte[] locks(int hash, AttemptId attempt) {
-    return StepCodec.attempt(
+    return AttemptCodec.attempt(
             attempt, new WireBuffer(ATTEMPT_KEY_BYTES).raw(RowKind.LOCKS.followedBy(hash)))
         .done();
   }
 
   /** The decision of an attempt after its big-endian home hash. */
   static byte[] decision(AttemptId attempt) {
-    return StepCodec.attempt(
+    return AttemptCodec.attempt(
             attempt,
             new WireBuffer(ATTEMPT_KEY_BYTES).raw(RowKind.DECISION.followedBy(attempt.homeHash())))
         .done();

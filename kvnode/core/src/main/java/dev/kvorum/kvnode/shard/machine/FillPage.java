@@ -1,8 +1,6 @@
 package dev.kvorum.kvnode.shard.machine;
 
-import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.KeyValue;
-import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import java.util.List;
 
 /**
@@ -38,21 +36,6 @@ public record FillPage(byte[] fromKey, FillPosition after, List<KeyValue> rows)
                 FillPosition.decode(WireBuffer.bytes(in)),
                 WireBuffer.list(
                     in, each -> new KeyValue(WireBuffer.bytes(each), WireBuffer.bytes(each)))));
-  }
-
-  /**
-   * Adds the page to a batch. The shard counts as loading from its first page on, so that none of
-   * its keys expires before it has them all, and their time.
-   */
-  void store(ShardState shard, Batch batch) {
-    rows.forEach(row -> batch.put(row.key(), row.value()));
-    batch.put(EngineKeys.FILL, after.encode());
-    if (isFirst()) {
-      ShardSettings loading = shard.settings().asLoading();
-      batch.put(
-          EngineKeys.SHARD,
-          ShardState.begin(shard.shard(), shard.range(), shard.epoch(), loading).encode());
-    }
   }
 
   boolean isFirst() {

@@ -362,7 +362,7 @@ public final class KeyValueMachine implements StateMachine {
             shard ->
                 shard.epoch() == ShardDescriptor.FIRST_EPOCH
                     && fillPosition.awaits(page.fromKey()));
-    taking.ifPresent(shard -> page.store(shard, batch));
+    taking.ifPresent(shard -> store(page, shard, batch));
     engine.apply(batch);
     if (taking.isPresent() && (page.isFirst() || page.after().isDone())) {
       reload();
@@ -372,7 +372,22 @@ public final class KeyValueMachine implements StateMachine {
     return new WriteResult.Ended(new Outcome.Replaced(counters.version()));
   }
 
-  /** Jumps to a later time if that shortens no life. */
+  /**
+   * The shard counts as loading from its first page on, so that none of its keys expires before it
+   * has them all, and their time.
+   */
+  private static void store(FillPage page, ShardState shard, Batch batch) {
+    page.rows().forEach(row -> batch.put(row.key(), row.value()));
+    batch.put(EngineKeys.FILL, page.after().encode());
+    if (page.isFirst()) {
+      ShardSettings loading = shard.settings().asLoading();
+      batch.put(
+          EngineKeys.SHARD,
+          ShardState.begin(shard.shard(), shard.range(), shard.epoch(), loading).encode());
+    }
+  }
+
+  /** Jumps to a later time if that shortens no life. Only a log from before 0.6.0 asks for it. */
   private void catchUp(long millis, Batch batch) {
     if (millis > counters.stampMillis() && !hasExpiryRows()) {
       skip(millis - counters.stampMillis(), batch);

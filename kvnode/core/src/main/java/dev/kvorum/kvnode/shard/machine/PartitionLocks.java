@@ -30,7 +30,7 @@ public record PartitionLocks(AttemptId attempt, int hash, long ticket, List<Lock
   }
 
   byte[] encode() {
-    WireBuffer out = StepCodec.attempt(attempt, new WireBuffer().u8(FORMAT));
+    WireBuffer out = AttemptCodec.attempt(attempt, new WireBuffer().u8(FORMAT));
     out.u32(hash).u64(ticket).u32(keys.size());
     keys.forEach(key -> key.encode(out));
     return out.done();
@@ -43,7 +43,7 @@ public record PartitionLocks(AttemptId attempt, int hash, long ticket, List<Lock
         FORMAT,
         in ->
             new PartitionLocks(
-                StepCodec.attempt(in),
+                AttemptCodec.attempt(in),
                 in.getInt(),
                 in.getLong(),
                 WireBuffer.list(in, LockedKey::decode)));

@@ -243,9 +243,9 @@ public final class RegisterMachine implements StateMachine {
     return journal;
   }
 
-  @Override
-  public Optional<RegisterMachine> registers() {
-    return Optional.of(this);
+  /** The machine of a replica that is known to be leaderless. */
+  public static RegisterMachine of(StateMachine machine) {
+    return machine.as(RegisterMachine.class).orElseThrow();
   }
 
   /** Only deletions are ever removed, and only a shard that had some gets bounds for them. */

@@ -74,7 +74,9 @@ public final class RegisterReader {
 
   /** Empty if the replica isn't in this epoch. */
   public Optional<KeyJournal> journal(long epoch) {
-    return stateIn(epoch).flatMap(_ -> machine.registers()).map(RegisterMachine::journal);
+    return stateIn(epoch)
+        .flatMap(_ -> machine.as(RegisterMachine.class))
+        .map(RegisterMachine::journal);
   }
 
   /**
@@ -165,6 +167,6 @@ public final class RegisterReader {
   }
 
   private RegisterState registerState() {
-    return machine.registers().orElseThrow().registerState();
+    return RegisterMachine.of(machine).registerState();
   }
 }

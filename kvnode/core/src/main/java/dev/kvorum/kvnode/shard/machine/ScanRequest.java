@@ -101,7 +101,7 @@ public record ScanRequest(
 
   public WireBuffer encode(WireBuffer out, boolean withProjection) {
     out.range(range).u8(direction == Direction.FORWARD ? 0 : 1);
-    out.consistency(consistency).u32(rowsMax).u32(bytesMax);
+    consistency.encode(out).u32(rowsMax).u32(bytesMax);
     if (withProjection) {
       out.u8(projection.content() == Projection.Content.VALUES ? 1 : 0);
       out.u32(projection.prefixBytes()).bytes(projection.delimiter());
@@ -113,7 +113,7 @@ public record ScanRequest(
     return new ScanRequest(
         WireBuffer.range(in),
         WireBuffer.direction(in),
-        WireBuffer.consistency(in),
+        Consistency.decode(in),
         in.getInt(),
         in.getInt(),
         hasProjection

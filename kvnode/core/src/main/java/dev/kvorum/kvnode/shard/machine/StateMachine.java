@@ -40,9 +40,9 @@ public interface StateMachine {
     return Optional.empty();
   }
 
-  /** This machine, if its shard is leaderless. */
-  default Optional<RegisterMachine> registers() {
-    return Optional.empty();
+  /** This machine, if it is of the given class. A wrapper returns the machine that it wraps. */
+  default <T extends StateMachine> Optional<T> as(Class<T> kind) {
+    return kind.isInstance(this) ? Optional.of(kind.cast(this)) : Optional.empty();
   }
 
   /**

@@ -34,12 +34,13 @@ public final class StepCodec {
     switch (step) {
       case TransactionStep.Prepare prepare -> {
         out.u8(prepare.sparesHistory() ? PREPARE_SPARING_HISTORY : PREPARE);
-        TransactionCodec.encode(prepare.operations(), attempt(prepare.attempt(), out))
+        TransactionCodec.encode(prepare.operations(), AttemptCodec.attempt(prepare.attempt(), out))
             .u32(prepare.readBytesMax())
             .u8(1);
       }
       case TransactionStep.Decide decide -> {
-        TransactionCodec.encode(decide.operations(), attempt(decide.attempt(), out.u8(DECIDE)))
+        TransactionCodec.encode(
+                decide.operations(), AttemptCodec.attempt(decide.attempt(), out.u8(DECIDE)))
             .u32(decide.operations().size());
         decide.part().positions().forEach(out::u32);
         KeptOutcomes.encode(decide.others(), out.u32(decide.readBytesMax()));
@@ -48,9 +49,11 @@ public final class StepCodec {
             .bytes(decide.digest());
       }
       case TransactionStep.Finish(AttemptId attempt, int hash, Tickets tickets) ->
-          tickets(tickets, attempt(attempt, out.u8(FINISH)).u32(hash));
-      case TransactionStep.Resolve(AttemptId attempt) -> attempt(attempt, out.u8(RESOLVE));
-      case TransactionStep.Forget(List<AttemptId> attempts) -> attempts(attempts, out.u8(FORGET));
+          tickets(tickets, AttemptCodec.attempt(attempt, out.u8(FINISH)).u32(hash));
+      case TransactionStep.Resolve(AttemptId attempt) ->
+          AttemptCodec.attempt(attempt, out.u8(RESOLVE));
+      case TransactionStep.Forget(List<AttemptId> attempts) ->
+          AttemptCodec.attempts(attempts, out.u8(FORGET));
       case TransactionStep.MergeFences(int hash, List<Long> nodes) -> {
         out.u8(MERGE_FENCES).u32(hash).u32(nodes.size());
         nodes.forEach(out::u64);
@@ -86,7 +89,7 @@ public final class StepCodec {
       case PREPARE, PREPARE_SPARING_HISTORY -> {
         var prepare =
             new TransactionStep.Prepare(
-                attempt(in),
+                AttemptCodec.attempt(in),
                 TransactionCodec.decode(in, values),
                 in.getInt(),
                 operation == PREPARE_SPARING_HISTORY);
@@ -95,7 +98,7 @@ public final class StepCodec {
       }
       case DECIDE ->
           new TransactionStep.Decide(
-              attempt(in),
+              AttemptCodec.attempt(in),
               new TransactionPart(
                   TransactionCodec.decode(in, values), WireBuffer.list(in, ByteBuffer::getInt)),
               in.getInt(),
@@ -103,9 +106,9 @@ public final class StepCodec {
               tickets(in),
               RequestIdCodec.decode(in),
               WireBuffer.bytes(in));
-      case FINISH -> new TransactionStep.Finish(attempt(in), in.getInt(), tickets(in));
-      case RESOLVE -> new TransactionStep.Resolve(attempt(in));
-      case FORGET -> new TransactionStep.Forget(attempts(in));
+      case FINISH -> new TransactionStep.Finish(AttemptCodec.attempt(in), in.getInt(), tickets(in));
+      case RESOLVE -> new TransactionStep.Resolve(AttemptCodec.attempt(in));
+      case FORGET -> new TransactionStep.Forget(AttemptCodec.attempts(in));
       case MERGE_FENCES ->
           new TransactionStep.MergeFences(in.getInt(), WireBuffer.list(in, ByteBuffer::getLong));
       default -> throw new IllegalArgumentException("no step of a transaction");
@@ -117,28 +120,6 @@ public final class StepCodec {
     return transaction.requestId().isPresent()
         ? new WriteDigest.Hasher().of(transaction).bytes()
         : new byte[0];
-  }
-
-  public static WireBuffer attempt(AttemptId id, WireBuffer out) {
-    return out.u64(id.node())
-        .u32(id.run())
-        .u64(id.number())
-        .u32(id.homeHash())
-        .u32(id.serialParts());
-  }
-
-  public static AttemptId attempt(ByteBuffer in) {
-    return new AttemptId(in.getLong(), in.getInt(), in.getLong(), in.getInt(), in.getInt());
-  }
-
-  public static WireBuffer attempts(List<AttemptId> attempts, WireBuffer out) {
-    out.u32(attempts.size());
-    attempts.forEach(each -> attempt(each, out));
-    return out;
-  }
-
-  public static List<AttemptId> attempts(ByteBuffer in) {
-    return WireBuffer.list(in, StepCodec::attempt);
   }
 
   /** A list of u32 hash and u64 ticket. */

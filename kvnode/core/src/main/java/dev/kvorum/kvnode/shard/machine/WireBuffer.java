@@ -11,11 +11,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 
@@ -102,19 +100,6 @@ public final class WireBuffer {
 
   public WireBuffer range(KeyRange range) {
     return bytes(range.start()).bytes(range.end());
-  }
-
-  public WireBuffer consistency(Consistency consistency) {
-    return switch (consistency) {
-      case Consistency.Linearizable _ -> u8(0).optional(OptionalLong.empty());
-      case Consistency.Lease _ -> u8(1).optional(OptionalLong.empty());
-      case Consistency.Stale(Optional<Duration> bound) ->
-          u8(2)
-              .optional(
-                  bound
-                      .map(limit -> OptionalLong.of(limit.toNanos()))
-                      .orElse(OptionalLong.empty()));
-    };
   }
 
   /** Feeds the content to a digest, and begins again. */
@@ -250,25 +235,6 @@ public final class WireBuffer {
 
   public static Direction direction(ByteBuffer in) {
     return flag(in) ? Direction.REVERSE : Direction.FORWARD;
-  }
-
-  public static Consistency consistency(ByteBuffer in) {
-    byte kind = in.get();
-    OptionalLong bound = optional(in);
-    if (kind != 2 && bound.isPresent()) {
-      throw new IllegalArgumentException("consistency " + kind + " with a bound");
-    }
-    return switch (kind) {
-      case 0 -> Consistency.LINEARIZABLE;
-      case 1 -> new Consistency.Lease();
-      case 2 ->
-          new Consistency.Stale(
-              bound.isPresent()
-                  ? Optional.of(Duration.ofNanos(bound.getAsLong()))
-                  : Optional.empty());
-      default ->
-          throw new IllegalArgumentException("consistency " + kind + ": from a newer version");
-    };
   }
 
   private ByteBuffer room(int bytes) {

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.replica;
 
 import static java.util.stream.Collectors.joining;
 
+import dev.kvorum.kvnode.health.AbsenceWatch;
 import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.peer.PeerIdentity;
 import dev.kvorum.kvnode.raft.LeadershipReason;
@@ -19,7 +20,7 @@ import java.util.function.Predicate;
  * docs/reference/logs.md} explains the lines. It keeps the last events, also those that the log
  * leaves out. Thread-safe.
  */
-public final class EventLog {
+public final class EventLog implements AbsenceWatch.Listener {
 
   private static final System.Logger LOG = System.getLogger(EventLog.class.getName());
 
@@ -169,6 +170,7 @@ public final class EventLog {
   /**
    * @param millis how far the clock was set forward, or back if negative
    */
+  @Override
   public void clockJump(long millis) {
     log(LogEvent.CLOCK_JUMP, " millis=" + millis);
   }
@@ -176,6 +178,7 @@ public final class EventLog {
   /**
    * @param sign one word for what has shown the absence
    */
+  @Override
   public void wasAway(long millis, String sign) {
     log(LogEvent.WAS_AWAY, " millis=" + millis + " sign=" + sign);
   }

@@ -47,13 +47,14 @@ public final class RaftReplica {
   public RaftReplica(
       ReplicaOptions options,
       ReplicaContext context,
+      Wakeup wakeup,
       StateMachine machine,
       RestoredState restoredState,
       LogBase.State baseState) {
     this.options = options;
     this.context = context;
     this.machine = machine;
-    inbox = new ReplicaInbox(context.limits().queuedMax(), () -> context.wakeup().wake(this));
+    inbox = new ReplicaInbox(context.limits().queuedMax(), () -> wakeup.wake(this));
     driver = new ReplicaDriver(options, context, machine, inbox, restoredState, baseState);
     published = driver.published();
   }

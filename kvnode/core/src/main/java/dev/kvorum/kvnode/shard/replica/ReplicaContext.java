@@ -11,7 +11,6 @@ import dev.kvorum.kvnode.raft.Message;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongPredicate;
 
 /**
  * The services of a node that its replicas share. Only clock, disk and peers differ between
@@ -37,7 +36,6 @@ public record ReplicaContext(
     RoundTrips roundTrips,
     ClusterMap map,
     BackgroundQueues background,
-    Wakeup wakeup,
     Limits limits,
     MovedBytes movedBytes,
     NodePressure pressure,
@@ -52,6 +50,12 @@ public record ReplicaContext(
     ComparisonListener comparisons,
     Contradictions contradictions) {
 
+  /** About how many chunks the transfer of a snapshot keeps in memory beside those in flight. */
+  private static final int BUFFERED_CHUNKS = 6;
+
+  /** Of snapshots at a time. With a small heap, they buffer no more than the spare chunks take. */
+  private static final int TRANSFERS_MAX = 8;
+
   /** Makes what replicas share only among themselves. */
   public ReplicaContext(
       Clock clock,
@@ -61,7 +65,6 @@ public record ReplicaContext(
       RoundTrips roundTrips,
       ClusterMap map,
       BackgroundQueues background,
-      Wakeup wakeup,
       Limits limits,
       MovedBytes movedBytes,
       NodePressure pressure,
@@ -75,13 +78,13 @@ public record ReplicaContext(
         roundTrips,
         map,
         background,
-        wakeup,
         limits,
         movedBytes,
         pressure,
         new SnapshotDiskBudget(disk, limits.freeBytesMin()),
-        SnapshotWindow.spareChunks(pressure.heap(), limits.chunkBytes()),
-        SnapshotTransfer.permits(pressure.heap(), limits.chunkBytes()),
+        new AtomicInteger(spareChunks(pressure, limits)),
+        new Semaphore(
+            Math.clamp(spareChunks(pressure, limits) / BUFFERED_CHUNKS, 1, TRANSFERS_MAX)),
         new EntryMemory(limits.entryBytesMax(), pressure.heap().account(HeapShare.LOG_ENTRIES)),
         new InboundEntries(limits.entryBytesMax() / 2),
         new UnpausedTime(clock.nanos()),
@@ -89,6 +92,12 @@ public record ReplicaContext(
         events,
         comparisons,
         new Contradictions());
+  }
+
+  /** An eighth of the heap that the node's queued messages may take. */
+  private static int spareChunks(NodePressure pressure, Limits limits) {
+    long bytes = pressure.heap().account(HeapShare.PEER_MESSAGES).limitBytes() / 8;
+    return Math.clamp(bytes / limits.chunkBytes(), 0, Integer.MAX_VALUE);
   }
 
   /** Sends a message to the node of its target replica, if the map knows one. */
@@ -124,11 +133,6 @@ public record ReplicaContext(
           step.run();
           work.rest(0);
         });
-  }
-
-  /** Deletes the snapshots of all replicas except those to keep. */
-  public void clearSnapshots(LongPredicate kept) {
-    SnapshotFiles.keepOnly(disk, kept, this::freeSpace);
   }
 
   /**

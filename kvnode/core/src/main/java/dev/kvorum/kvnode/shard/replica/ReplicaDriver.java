@@ -85,7 +85,7 @@ final class ReplicaDriver {
     missingState = new MissingState(options.replica(), context, core);
     repeated = new RepeatedEntries(context.wal(), options.replica(), core);
     inbound = context.inbound().new Part();
-    var room = new SnapshotRoom(options, context, machine.engine(), admission);
+    var room = new SnapshotRoom(options, context, machine.engine(), admission::fallsBehind);
     var incoming =
         new IncomingSnapshot(
             options, context, files, room, inbound, inbox::execute, compactor::clean);

@@ -120,7 +120,9 @@ public final class SnapshotFiles {
   }
 
   /** Deletes the files of all replicas except those to keep. */
-  static void keepOnly(Disk disk, LongPredicate kept, Executor steps) {
+  public static void keepOnly(ReplicaContext context, LongPredicate kept) {
+    Disk disk = context.disk();
+    Executor steps = context::freeSpace;
     try {
       for (String name : list(disk)) {
         Matcher owned = OWNED.matcher(name);

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import java.util.function.LongConsumer;
 
 /**
  * Finds disk space for the snapshot that a replica receives: for its file, and for the engine's
@@ -14,7 +15,7 @@ final class SnapshotRoom {
   private final ReplicaOptions options;
   private final ReplicaContext context;
   private final Engine engine;
-  private final DiskAdmission admission;
+  private final LongConsumer lacksRoom;
   private final SnapshotDiskBudget.Part reservation;
   private long oldBytes;
   private boolean replacesOldState;
@@ -23,12 +24,15 @@ final class SnapshotRoom {
   /** The engine's size for each byte of the last snapshot, if that was more than one. */
   private double growth = 1;
 
+  /**
+   * @param lacksRoom gets the time at which a snapshot has found no room
+   */
   SnapshotRoom(
-      ReplicaOptions options, ReplicaContext context, Engine engine, DiskAdmission admission) {
+      ReplicaOptions options, ReplicaContext context, Engine engine, LongConsumer lacksRoom) {
     this.options = options;
     this.context = context;
     this.engine = engine;
-    this.admission = admission;
+    this.lacksRoom = lacksRoom;
     reservation = context.room().new Part();
   }
 
@@ -40,7 +44,7 @@ final class SnapshotRoom {
     replacesOldState = !reservation.reserve(2 * total - received);
     boolean hasRoom = !replacesOldState || reserveInsteadOfOldState(total, received);
     if (!hasRoom) {
-      admission.fallsBehind(context.clock().nanos());
+      lacksRoom.accept(context.clock().nanos());
       if (!hasWarned) {
         LOG.log(
             System.Logger.Level.WARNING,
@@ -72,7 +76,9 @@ final class SnapshotRoom {
       return reservation.reserve(total - received, floor);
     }
     // A full disk drops the entries after a snapshot, so one that frees nothing would be repeated.
-    if (received == 0 && admission.state().isFull() && growth * total > oldBytes * 7.0 / 8) {
+    if (received == 0
+        && context.wal().space().space().isFull()
+        && growth * total > oldBytes * 7.0 / 8) {
       return false;
     }
     if (total <= oldBytes) {

@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.View;
-import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.raft.Effects.SnapshotMark;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.Message.SnapshotId;
@@ -10,7 +9,6 @@ import dev.kvorum.kvnode.shard.replica.SnapshotStream.Chunk;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
@@ -21,11 +19,6 @@ final class SnapshotTransfer {
 
   /** Each read opens a cursor, which costs as much as some dozen rows. */
   private static final int CHUNKS_PER_READ = 4;
-
-  /** About how many chunks a transfer keeps in memory beside those in flight. */
-  private static final int BUFFERED_CHUNKS = 6;
-
-  private static final int TRANSFERS_MAX = 8;
 
   /**
    * What a transfer sends, and to whom.
@@ -60,12 +53,6 @@ final class SnapshotTransfer {
     id = new SnapshotId(begunAt, header.mark().position());
     stream = new SnapshotStream(header.mark(), view, context.limits().chunkBytes());
     sender = new SnapshotSender(id, new SnapshotWindow(context.spareChunks()));
-  }
-
-  /** The transfers that a node may have at a time: they buffer as much as its spare chunks are. */
-  static Semaphore permits(HeapBudget heap, int chunkBytes) {
-    int chunks = SnapshotWindow.spareChunks(heap, chunkBytes).get();
-    return new Semaphore(Math.clamp(chunks / BUFFERED_CHUNKS, 1, TRANSFERS_MAX));
   }
 
   /** Begins at once. The peer learns the true size with the last chunk. */

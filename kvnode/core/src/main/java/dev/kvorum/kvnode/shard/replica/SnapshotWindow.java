@@ -1,7 +1,5 @@
 package dev.kvorum.kvnode.shard.replica;
 
-import dev.kvorum.kvnode.heap.HeapBudget;
-import dev.kvorum.kvnode.heap.HeapShare;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,12 +38,6 @@ final class SnapshotWindow {
    */
   SnapshotWindow(AtomicInteger spareChunks) {
     this.spareChunks = spareChunks;
-  }
-
-  /** The spare chunks of a node: an eighth of the heap that its queued messages may take. */
-  static AtomicInteger spareChunks(HeapBudget heap, int chunkBytes) {
-    long bytes = heap.account(HeapShare.PEER_MESSAGES).limitBytes() / 8;
-    return new AtomicInteger(Math.clamp(bytes / chunkBytes, 0, Integer.MAX_VALUE));
   }
 
   private boolean isEmpty() {

@@ -85,7 +85,7 @@ public final class LocalShards {
   public void saveJournals() {
     for (RaftReplica replica : leaderless.values()) {
       try {
-        replica.machine().registers().orElseThrow().journal().save(replica.machine().engine());
+        RegisterMachine.of(replica.machine()).journal().save(replica.machine().engine());
       } catch (EngineException e) {
         e.throwUnlessDamage(); // the other replicas sweep instead
       }
@@ -124,7 +124,11 @@ public final class LocalShards {
   public void remove(RaftReplica replica) {
     leaderless.remove(replica.shard(), replica);
     sweeps.remove(replica.id());
-    replica.machine().registers().map(RegisterMachine::journal).ifPresent(KeyJournal::clear);
+    replica
+        .machine()
+        .as(RegisterMachine.class)
+        .map(RegisterMachine::journal)
+        .ifPresent(KeyJournal::clear);
     byReplica.remove(replica.id(), replica);
     byShard.computeIfPresent(
         replica.shard(), (_, shard) -> shard.replica() == replica ? null : shard);

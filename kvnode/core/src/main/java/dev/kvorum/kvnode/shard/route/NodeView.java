@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
+import dev.kvorum.kvnode.shard.machine.RegisterMachine;
 import dev.kvorum.kvnode.shard.machine.RegisterState;
 import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -307,7 +308,7 @@ public final class NodeView implements NodeControl {
   }
 
   private Sweep sweep(RaftReplica replica) {
-    RegisterState known = replica.machine().registers().orElseThrow().registerState();
+    RegisterState known = RegisterMachine.of(replica.machine()).registerState();
     return new Sweep(
         local.sweeps().isCurrent(replica),
         local.sweeps().millisSinceSweep(replica.id()),

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.peer.PeerRequestKind;
 import dev.kvorum.kvnode.shard.machine.ChangesRequest;
+import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.WatchedChanges;
@@ -48,7 +49,7 @@ final class RequestCodec {
     switch (request) {
       case Write write ->
           out.u8(write.diskSpace() == PendingWrite.DiskSpace.USED ? 1 : 0).bytes(write.command());
-      case Read read -> out.consistency(read.consistency()).bytes(read.key());
+      case Read read -> read.consistency().encode(out).bytes(read.key());
       case Reads(long _, int _, ReadGroup group) -> {
         out.u32(group.keys().size());
         group.keys().forEach(out::bytes);
@@ -95,7 +96,7 @@ final class RequestCodec {
         LockPatience patience = kind == WRITE ? LockPatience.UNTIL_DEADLINE : LockPatience.SHORT;
         yield new Write(shard, remaining, diskSpace, patience, WireBuffer.bytes(in));
       }
-      case 2 -> new Read(shard, remaining, WireBuffer.consistency(in), WireBuffer.bytes(in));
+      case 2 -> new Read(shard, remaining, Consistency.decode(in), WireBuffer.bytes(in));
       case READS ->
           new Reads(
               shard, remaining, new ReadGroup(WireBuffer.list(in, WireBuffer::bytes), in.getInt()));

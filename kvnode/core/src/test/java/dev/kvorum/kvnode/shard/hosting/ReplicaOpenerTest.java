@@ -171,13 +171,12 @@ class ReplicaOpenerTest {
             new RoundTrips(),
             group.map,
             TestQueues.immediate(),
-            _ -> {},
             TestGroup.SMALL,
             new MovedBytes(),
             NodePressure.withoutPeers(),
             new EventLog(group.clock, group.map),
             ComparisonListener.NONE);
-    return new ReplicaOpener(context, dev.kvorum.kvnode.raft.RaftOptions.DEFAULT);
+    return new ReplicaOpener(context, _ -> {}, dev.kvorum.kvnode.raft.RaftOptions.DEFAULT);
   }
 
   private RaftReplica open(ReplicaOpener opener, Member member, Engine engine) {

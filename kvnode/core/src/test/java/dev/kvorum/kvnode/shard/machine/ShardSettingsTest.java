@@ -108,7 +108,7 @@ class ShardSettingsTest {
                 Counters.ZERO)
             .orElseThrow();
     ChildOrigin origin = after.children().getFirst();
-    assertEquals(EXPIRING, child.firstState(origin.settings()).settings());
+    assertEquals(EXPIRING, origin.settings());
     assertEquals(after, ShardState.decode(after.encode()));
   }
 }

@@ -167,7 +167,6 @@ class RaftReplicaTest {
             new RoundTrips(),
             group.map,
             TestQueues.immediate(),
-            _ -> turns.release(),
             ReplicaContext.Limits.DEFAULT,
             new MovedBytes(),
             NodePressure.withoutPeers(),
@@ -186,6 +185,7 @@ class RaftReplicaTest {
     return new RaftReplica(
         options,
         context,
+        _ -> turns.release(),
         ScriptedLog.machine(member.engine),
         restoredState,
         LogBase.State.IN_ENGINE);

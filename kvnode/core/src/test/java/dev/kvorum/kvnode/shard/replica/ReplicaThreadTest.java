@@ -316,7 +316,6 @@ class ReplicaThreadTest {
             new RoundTrips(),
             new ClusterMap(),
             TestQueues.immediate(),
-            wakeup,
             ReplicaContext.Limits.DEFAULT,
             new MovedBytes(),
             NodePressure.withoutPeers(),
@@ -329,7 +328,12 @@ class ReplicaThreadTest {
     Engine engine = new MemoryStore().open(replica);
     engine.apply(new Batch(LogPosition.FOUNDING.index()));
     return new RaftReplica(
-        options, context, ScriptedLog.machine(engine), restoredState, LogBase.State.IN_ENGINE);
+        options,
+        context,
+        wakeup,
+        ScriptedLog.machine(engine),
+        restoredState,
+        LogBase.State.IN_ENGINE);
   }
 
   private void begin(long replica) {

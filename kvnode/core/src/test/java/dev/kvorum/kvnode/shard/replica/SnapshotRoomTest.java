@@ -219,7 +219,6 @@ class SnapshotRoomTest {
             new RoundTrips(),
             new ClusterMap(),
             TestQueues.immediate(),
-            _ -> {},
             TestGroup.SMALL,
             new MovedBytes(),
             NodePressure.withoutPeers(),

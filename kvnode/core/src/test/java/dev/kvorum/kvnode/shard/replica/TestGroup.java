@@ -92,7 +92,6 @@ public final class TestGroup implements AutoCloseable {
                 new RoundTrips(),
                 map,
                 background,
-                _ -> {},
                 limits,
                 new MovedBytes(),
                 NodePressure.withoutPeers(),
@@ -102,7 +101,7 @@ public final class TestGroup implements AutoCloseable {
         store = kind.open(folder.resolve("node-" + node));
         engine = new HookedEngine(store.open(replicaId));
         replica =
-            new ReplicaOpener(context, RaftOptions.DEFAULT)
+            new ReplicaOpener(context, _ -> {}, RaftOptions.DEFAULT)
                 .open(
                     new ReplicaOpener.Opening(
                         shard,

@@ -14,7 +14,6 @@ import dev.kvorum.kvnode.shard.machine.Footprint;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.LogCommand;
 import dev.kvorum.kvnode.shard.machine.MetaMachine;
-import dev.kvorum.kvnode.shard.machine.RegisterMachine;
 import dev.kvorum.kvnode.shard.machine.ShardCommand;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
@@ -209,7 +208,7 @@ public record CheckedStateMachine(
   }
 
   @Override
-  public Optional<RegisterMachine> registers() {
-    return machine.registers();
+  public <T extends StateMachine> Optional<T> as(Class<T> kind) {
+    return machine.as(kind);
   }
 }

@@ -13,6 +13,7 @@ import dev.kvorum.kvnode.meta.shards.ShardPhase;
 import dev.kvorum.kvnode.meta.status.ReplicationProgress;
 import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
+import dev.kvorum.kvnode.shard.machine.RegisterMachine;
 import dev.kvorum.kvnode.shard.machine.RowKind;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.StoredValue;
@@ -80,7 +81,7 @@ public final class ConvergenceChecker {
               .formatted(
                   shard,
                   replicas.stream()
-                      .map(replica -> replica.machine().registers().orElseThrow().registerState())
+                      .map(replica -> RegisterMachine.of(replica.machine()).registerState())
                       .toList()));
     }
     return replicas.stream()
@@ -296,7 +297,7 @@ public final class ConvergenceChecker {
   }
 
   private static boolean hasDeletions(RaftReplica replica) {
-    return replica.machine().registers().orElseThrow().registerState().deletions() > 0;
+    return RegisterMachine.of(replica.machine()).registerState().deletions() > 0;
   }
 
   public static void forEach(

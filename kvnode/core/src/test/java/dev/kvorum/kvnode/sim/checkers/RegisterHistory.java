@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.shard.machine.RegisterCommand;
+import dev.kvorum.kvnode.shard.machine.RegisterMachine;
 import dev.kvorum.kvnode.shard.machine.RegisterPage;
 import dev.kvorum.kvnode.shard.machine.RegisterReader;
 import dev.kvorum.kvnode.shard.machine.RegisterValue;
@@ -110,14 +111,13 @@ public final class RegisterHistory {
               copy.rows().forEach(row -> checkNotOlder(replica, row.key(), reader));
           // Not the command's positions: a replica refuses those of another epoch.
           case RegisterCommand.Followed _ ->
-              journals.followed(
-                  replica, machine.registers().orElseThrow().journal().state().followed());
+              journals.followed(replica, RegisterMachine.of(machine).journal().state().followed());
           case RegisterCommand.Enter _, RegisterCommand.Compared _, RegisterCommand.Forget _ -> {}
         }
       }
     }
     if (entries.getLast().index() > before) {
-      journals.reached(replica, machine.registers().orElseThrow().journal().state().end());
+      journals.reached(replica, RegisterMachine.of(machine).journal().state().end());
     }
   }
 

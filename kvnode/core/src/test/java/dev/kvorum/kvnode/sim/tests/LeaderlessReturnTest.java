@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.shard.machine.RegisterMachine;
 import dev.kvorum.kvnode.shard.machine.RegisterReader;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -174,8 +175,7 @@ class LeaderlessReturnTest {
     cluster.join(away);
 
     assertHasAllOnceCurrent(missed);
-    assertTrue(
-        replica(away).machine().registers().orElseThrow().registerState().comparedEpoch() > 0);
+    assertTrue(RegisterMachine.of(replica(away).machine()).registerState().comparedEpoch() > 0);
   }
 
   /** Journals prove nothing about rows that an engine has lost. */

@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.ReplicaOptions.Keeping;
+import dev.kvorum.kvnode.shard.replica.SnapshotFiles;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import dev.kvorum.kvnode.sim.Feature;
 import dev.kvorum.kvnode.sim.SimContext;
@@ -134,14 +135,14 @@ final class SimReplicaStorage implements LocalReplicas.Storage {
   @Override
   public void deleteFiles(long replica) {
     node.engines().stores().drop(replica);
-    replicaContext.clearSnapshots(other -> other != replica);
+    SnapshotFiles.keepOnly(replicaContext, other -> other != replica);
     context.totals().count("replicas gone");
   }
 
   @Override
   public void deleteAllFilesExcept(Set<Long> replicas) {
     node.engines().stores().dropAllExcept(replicas);
-    replicaContext.clearSnapshots(replicas::contains);
+    SnapshotFiles.keepOnly(replicaContext, replicas::contains);
   }
 
   private EngineKind kindOf(ShardDescriptor shard) {

@@ -2,7 +2,7 @@
 
 jacoco_version=0.8.16
 
-# Each package with its module, and the share of its branches in percent below which the part fails.
+# Each package with its module, and the share of its branches in percent below which the part fails. Its subpackages count too.
 covered_packages() {
   cat <<'PACKAGES'
 shard/hosting    core    88
@@ -36,7 +36,7 @@ judge_coverage() { # judge_coverage TABLE
   local package floor low=''
   while read -r package _ floor; do
     awk -F, -v package="$package" -v name="dev.kvorum.kvnode.${package//\//.}" -v floor="$floor" '
-      $2 == name { all += $6 + $7; reached += $7 }
+      index($2 ".", name ".") == 1 { all += $6 + $7; reached += $7 }
       END {
         printf "%-16s %4d of %4d branches, %.1f %%\n", package, reached, all, 100 * reached / all
         exit 100 * reached < floor * all

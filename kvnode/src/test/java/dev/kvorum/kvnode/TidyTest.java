@@ -50,6 +50,7 @@ class TidyTest {
           "shard.hosting",
           "health",
           "shard.replica",
+          "clock",
           "shard.machine",
           "meta",
           "peer",

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.process;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.config.NodeConfig;
 import dev.kvorum.kvnode.config.SecurityConfig;
 import dev.kvorum.kvnode.http.HttpServers;
@@ -11,7 +12,6 @@ import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.http.metrics.SampleRing;
 import dev.kvorum.kvnode.node.Node;
 import dev.kvorum.kvnode.node.NodeResources;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.admission;
 
 import dev.kvorum.kvnode.access.RateLimits;
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.util.Optional;
 
 /**

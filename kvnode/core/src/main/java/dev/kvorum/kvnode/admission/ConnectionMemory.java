@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.admission;
 
 import dev.kvorum.kvnode.access.Tenant;
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.fair.FairPool;
 import dev.kvorum.kvnode.fair.PoolSize;
 import dev.kvorum.kvnode.fair.Requester;
@@ -8,7 +9,6 @@ import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.heap.TenantLedger;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;

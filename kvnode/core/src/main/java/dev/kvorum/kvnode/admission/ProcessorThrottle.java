@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.admission;
 
-import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.system.OptionalThreads;
 import java.time.Duration;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.kvorum.kvnode.admission;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.fair.FairPool;
 import dev.kvorum.kvnode.fair.PoolSize;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.util.concurrent.Semaphore;
 
 /**

@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.admission;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.fair.Places;
 import dev.kvorum.kvnode.fair.PoolSize;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.util.Optional;
 
 /** Limits the requests that are answered at one time. Any thread. */

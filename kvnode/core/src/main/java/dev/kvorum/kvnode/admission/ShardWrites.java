@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.admission;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.fair.FairPool;
 import dev.kvorum.kvnode.fair.PoolSize;
 import dev.kvorum.kvnode.fair.Requester;
@@ -8,7 +9,6 @@ import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.admission;
 
-import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.clock.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.admission;
 
 import dev.kvorum.kvnode.access.Principal;
 import dev.kvorum.kvnode.access.Tenant;
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapBudget;
@@ -16,8 +17,7 @@ import dev.kvorum.kvnode.shard.machine.command.RequestId;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.NodePressure;
+import dev.kvorum.kvnode.shard.replica.context.NodePressure;
 import dev.kvorum.kvnode.shard.route.Router;
 import java.util.ArrayList;
 import java.util.BitSet;

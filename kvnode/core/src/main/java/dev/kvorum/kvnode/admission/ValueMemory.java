@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.admission;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.fair.FairPool;
 import dev.kvorum.kvnode.fair.Requester;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
 
 /**

@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.backup;
 
-import dev.kvorum.kvnode.shard.machine.AttemptCodec;
-import dev.kvorum.kvnode.shard.machine.StepCodec;
-import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.entry.StepCodec;
+import dev.kvorum.kvnode.shard.machine.format.AttemptCodec;
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import java.nio.ByteBuffer;
 import java.util.List;

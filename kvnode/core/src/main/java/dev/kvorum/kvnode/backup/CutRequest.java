@@ -2,11 +2,11 @@ package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.peer.PeerRequestKind;
-import dev.kvorum.kvnode.shard.machine.AttemptCodec;
-import dev.kvorum.kvnode.shard.machine.LockPage;
-import dev.kvorum.kvnode.shard.machine.ScanRequest;
-import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.format.AttemptCodec;
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
+import dev.kvorum.kvnode.shard.machine.query.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.read.LockPage;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import dev.kvorum.kvnode.shard.replica.WriteHold.Purpose;
 import java.nio.BufferUnderflowException;

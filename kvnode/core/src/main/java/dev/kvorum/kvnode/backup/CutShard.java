@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.raft.LogPosition;
-import dev.kvorum.kvnode.shard.machine.ShardView;
+import dev.kvorum.kvnode.shard.machine.read.ShardView;
 
 /**
  * A shard in a {@link Cut}.

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.backup;
 
-import dev.kvorum.kvnode.shard.machine.WireBuffer;
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
 
 /**
  * How far the successor of a fenced shard is. Little-endian: u8 format, u64 bytes, the text.

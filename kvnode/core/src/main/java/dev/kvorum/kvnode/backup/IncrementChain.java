@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.meta.shards.PartitionKey;
-import dev.kvorum.kvnode.shard.machine.BackupRow;
-import dev.kvorum.kvnode.shard.machine.StoredValue;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.StoredValue;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.backup;
 
-import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.CopyProgress;
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.shard.replica.WriteHold;
 import dev.kvorum.kvnode.shard.replica.WriteHold.Purpose;
+import dev.kvorum.kvnode.shard.replica.background.CopyProgress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -2,10 +2,10 @@ package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.meta.Recoveries.Source;
 import dev.kvorum.kvnode.meta.shards.HashRange;
-import dev.kvorum.kvnode.shard.machine.AttemptCodec;
-import dev.kvorum.kvnode.shard.machine.FillPosition;
-import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.entry.FillPosition;
+import dev.kvorum.kvnode.shard.machine.format.AttemptCodec;
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.backup;
 import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
-import dev.kvorum.kvnode.shard.replica.CopyProgress;
+import dev.kvorum.kvnode.shard.replica.background.CopyProgress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.access.Sha256;
-import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

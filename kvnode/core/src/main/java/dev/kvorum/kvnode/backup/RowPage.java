@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.backup;
 
-import dev.kvorum.kvnode.shard.machine.BackupRow;
-import dev.kvorum.kvnode.shard.machine.WireBuffer;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
 import java.util.List;
 
 /**

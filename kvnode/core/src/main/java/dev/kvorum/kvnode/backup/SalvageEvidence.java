@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.backup;
 
-import dev.kvorum.kvnode.shard.machine.BackupRow;
-import dev.kvorum.kvnode.shard.machine.WireBuffer;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import java.util.Base64;
 import java.util.List;

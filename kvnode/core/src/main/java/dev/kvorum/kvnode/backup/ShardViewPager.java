@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.engine.ByteProgress;
-import dev.kvorum.kvnode.shard.machine.BackupRow;
-import dev.kvorum.kvnode.shard.machine.ScanRequest;
-import dev.kvorum.kvnode.shard.machine.ShardView;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
+import dev.kvorum.kvnode.shard.machine.query.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.read.ShardView;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;

@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.shard.hosting.LocalSurvivors;
 import dev.kvorum.kvnode.shard.hosting.LocalSurvivors.Stage;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ShardState;
-import dev.kvorum.kvnode.shard.machine.SurvivorRows;
+import dev.kvorum.kvnode.shard.machine.read.SurvivorRows;
 import dev.kvorum.kvnode.shard.replica.LogEnd;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.ReadHost;

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.raft.LogPosition;
-import dev.kvorum.kvnode.shard.machine.WireBuffer;
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
 import dev.kvorum.kvnode.shard.replica.LogEnd;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.meta.shards.PartitionKey;
-import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

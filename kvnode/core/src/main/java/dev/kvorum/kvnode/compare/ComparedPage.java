@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.compare;
 
 import dev.kvorum.kvnode.access.Sha256;
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.compare.ComparisonRequest.ReadPage;
 import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.Direction;
@@ -9,10 +10,9 @@ import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.shards.HashRange;
-import dev.kvorum.kvnode.shard.machine.EngineKeys;
-import dev.kvorum.kvnode.shard.machine.RowKind;
 import dev.kvorum.kvnode.shard.machine.ShardState;
-import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.machine.format.EngineKeys;
+import dev.kvorum.kvnode.shard.machine.format.RowKind;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayList;

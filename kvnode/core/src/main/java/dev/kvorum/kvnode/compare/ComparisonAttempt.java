@@ -1,12 +1,12 @@
 package dev.kvorum.kvnode.compare;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.compare.ComparisonReply.Page;
 import dev.kvorum.kvnode.compare.ComparisonReply.Pairs;
 import dev.kvorum.kvnode.compare.ComparisonSender.Call;
 import dev.kvorum.kvnode.meta.shards.Placement;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
-import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.Throttle;
+import dev.kvorum.kvnode.shard.replica.background.Throttle;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

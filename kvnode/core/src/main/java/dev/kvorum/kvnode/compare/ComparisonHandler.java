@@ -6,7 +6,7 @@ import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
-import dev.kvorum.kvnode.shard.machine.ShardCommand;
+import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.compare;
 
-import dev.kvorum.kvnode.shard.machine.WireBuffer;
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalLong;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.compare;
 
 import dev.kvorum.kvnode.peer.PeerRequestKind;
-import dev.kvorum.kvnode.shard.machine.WireBuffer;
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 

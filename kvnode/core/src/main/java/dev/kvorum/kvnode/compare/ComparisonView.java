@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.compare;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.View;
-import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.ComparisonListener;
+import dev.kvorum.kvnode.shard.replica.context.ComparisonListener;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;

@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.meta.shards.DifferingKey;
 import dev.kvorum.kvnode.meta.shards.Placement;
 import dev.kvorum.kvnode.meta.shards.ShardComparison;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.RowKind;
+import dev.kvorum.kvnode.shard.machine.format.RowKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

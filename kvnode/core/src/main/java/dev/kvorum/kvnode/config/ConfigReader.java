@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.kube.KubeCluster;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.peer.PeerAddress;
-import dev.kvorum.kvnode.shard.replica.ReplicaThreads;
+import dev.kvorum.kvnode.shard.replica.thread.ReplicaThreads;
 import dev.kvorum.kvnode.text.TildePath;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.backup.BackupControl;
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.health.KnownHealth;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
@@ -10,7 +11,6 @@ import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.overview.OverviewSource;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.NodeControl.SafeToStop;
 import java.time.Duration;
 import java.time.Instant;

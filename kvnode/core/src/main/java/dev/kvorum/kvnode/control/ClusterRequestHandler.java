@@ -1,13 +1,13 @@
 package dev.kvorum.kvnode.control;
 
-import dev.kvorum.kvnode.health.ClusterClock;
+import dev.kvorum.kvnode.clock.ClusterClock;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.peer.RunningTimes;
-import dev.kvorum.kvnode.shard.replica.NodePressure;
+import dev.kvorum.kvnode.shard.replica.context.NodePressure;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.meta.balance.BalancerLimits;
 import dev.kvorum.kvnode.meta.map.ClusterMap;
-import dev.kvorum.kvnode.shard.replica.Contradictions;
+import dev.kvorum.kvnode.shard.replica.context.Contradictions;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 
 /**

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.engine.ByteProgress;
-import dev.kvorum.kvnode.shard.replica.CopyProgress;
-import dev.kvorum.kvnode.shard.replica.CopyProgress.Kind;
+import dev.kvorum.kvnode.shard.replica.background.CopyProgress;
+import dev.kvorum.kvnode.shard.replica.background.CopyProgress.Kind;
 import dev.kvorum.kvnode.text.TimeLeft;
 import java.time.Duration;
 import java.util.ArrayList;

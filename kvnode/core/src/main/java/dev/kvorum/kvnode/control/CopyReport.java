@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.control;
 
-import dev.kvorum.kvnode.shard.replica.CopyProgress;
+import dev.kvorum.kvnode.shard.replica.background.CopyProgress;
 
 /**
  * A copy that runs on a node.

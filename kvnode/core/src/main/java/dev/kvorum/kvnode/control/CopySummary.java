@@ -5,7 +5,7 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
-import dev.kvorum.kvnode.shard.replica.CopyProgress.Kind;
+import dev.kvorum.kvnode.shard.replica.background.CopyProgress.Kind;
 import dev.kvorum.kvnode.text.ProgressText;
 import java.util.Collections;
 import java.util.Comparator;

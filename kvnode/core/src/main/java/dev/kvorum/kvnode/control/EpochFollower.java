@@ -2,12 +2,12 @@ package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.RegisterCommand;
-import dev.kvorum.kvnode.shard.machine.RegisterMachine;
 import dev.kvorum.kvnode.shard.machine.ShardState;
-import dev.kvorum.kvnode.shard.replica.Contradictions;
+import dev.kvorum.kvnode.shard.machine.register.RegisterCommand;
+import dev.kvorum.kvnode.shard.machine.register.RegisterMachine;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import dev.kvorum.kvnode.shard.replica.context.Contradictions;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.control;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeJoined;
@@ -10,7 +11,6 @@ import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.raft.HardState;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.LocalShards;

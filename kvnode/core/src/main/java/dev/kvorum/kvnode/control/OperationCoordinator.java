@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.control;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.control.ObservedCluster.ShardSummary;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.MetaJson;
@@ -13,7 +14,6 @@ import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
 import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.LocalShards;

@@ -1,13 +1,13 @@
 package dev.kvorum.kvnode.control;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.meta.shards.ShardPhase;
-import dev.kvorum.kvnode.shard.machine.TimeCommand;
+import dev.kvorum.kvnode.shard.machine.entry.TimeCommand;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.Parallel;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.control;
 
-import dev.kvorum.kvnode.health.DateReport;
+import dev.kvorum.kvnode.clock.DateReport;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.nodes.NodeHealth;
-import dev.kvorum.kvnode.shard.machine.WireBuffer;
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;

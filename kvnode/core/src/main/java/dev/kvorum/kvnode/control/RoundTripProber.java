@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.control;
 
-import dev.kvorum.kvnode.health.ClusterClock;
+import dev.kvorum.kvnode.clock.ClusterClock;
 import dev.kvorum.kvnode.health.HealthMonitor;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.nodes.NodeInfo;
@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.peer.PeerNetwork;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.PendingRequest;
 import dev.kvorum.kvnode.peer.RoundTrips;
-import dev.kvorum.kvnode.shard.replica.NodePressure;
+import dev.kvorum.kvnode.shard.replica.context.NodePressure;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import java.time.Duration;
 import java.util.HashMap;

@@ -7,7 +7,7 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.shards.IntendedRole;
 import dev.kvorum.kvnode.meta.shards.Placement;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
-import dev.kvorum.kvnode.shard.replica.CopyProgress;
+import dev.kvorum.kvnode.shard.replica.background.CopyProgress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.fair;
 
 import dev.kvorum.kvnode.access.Tenant;
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.heap.TenantLedger;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

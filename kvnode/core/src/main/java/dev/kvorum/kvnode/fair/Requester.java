@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.fair;
 
 import dev.kvorum.kvnode.access.Tenant;
-import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.clock.Clock;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.health;
 
-import dev.kvorum.kvnode.shard.replica.EventLog;
+import dev.kvorum.kvnode.clock.ClusterClock;
+import dev.kvorum.kvnode.shard.replica.event.EventLog;
 import java.time.Duration;
 
 /** Finds out whether this node's date is wrong, or the nodes agree on none, and logs it. */

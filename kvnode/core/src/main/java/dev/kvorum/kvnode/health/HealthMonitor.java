@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.health;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.meta.nodes.NodeHealth;
 import dev.kvorum.kvnode.meta.nodes.NodeInfo;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.node;
 
-import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
-import dev.kvorum.kvnode.shard.replica.BackgroundRate;
+import dev.kvorum.kvnode.shard.replica.background.BackgroundQueues;
+import dev.kvorum.kvnode.shard.replica.background.BackgroundRate;
 import java.util.OptionalLong;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.identity.DiskMembership;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.shard.replica.Contradictions;
+import dev.kvorum.kvnode.shard.replica.context.Contradictions;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.control.NameRegistration;
 import dev.kvorum.kvnode.control.NodeReporter;
 import dev.kvorum.kvnode.peer.PeerRequestKind.Handler;
 import dev.kvorum.kvnode.peer.RequestHandler;
-import dev.kvorum.kvnode.shard.replica.Contradictions;
+import dev.kvorum.kvnode.shard.replica.context.Contradictions;
 import dev.kvorum.kvnode.shard.route.LocalMeta;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import dev.kvorum.kvnode.shard.route.NodeRegistration;

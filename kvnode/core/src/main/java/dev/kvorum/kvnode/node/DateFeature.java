@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.node;
 
-import dev.kvorum.kvnode.shard.machine.AgreedDate;
-import dev.kvorum.kvnode.shard.machine.DateJumps;
+import dev.kvorum.kvnode.shard.machine.time.AgreedDate;
+import dev.kvorum.kvnode.shard.machine.time.DateJumps;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.util.Optional;
 

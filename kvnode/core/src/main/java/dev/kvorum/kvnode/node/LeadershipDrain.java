@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
-import dev.kvorum.kvnode.shard.replica.ReplicaThreads;
+import dev.kvorum.kvnode.shard.replica.thread.ReplicaThreads;
 import dev.kvorum.kvnode.shard.route.InFlightForwards;
 import java.time.Duration;
 import java.util.HashMap;

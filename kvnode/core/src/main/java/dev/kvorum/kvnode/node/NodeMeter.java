@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.control.CopyMeter;
 import dev.kvorum.kvnode.control.CopyReport;
 import dev.kvorum.kvnode.control.NodeReport.ShardBytes;
@@ -11,8 +12,7 @@ import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.meta.map.ReplicaLimit;
 import dev.kvorum.kvnode.meta.nodes.NodeCapacity;
 import dev.kvorum.kvnode.peer.RoundTrips;
-import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.MovedBytes;
+import dev.kvorum.kvnode.shard.replica.background.MovedBytes;
 import dev.kvorum.kvnode.shard.route.RetryStats;
 import java.util.List;
 import java.util.Map;

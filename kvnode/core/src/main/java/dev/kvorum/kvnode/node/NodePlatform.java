@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.meta.NodeCommand;
@@ -7,10 +8,9 @@ import dev.kvorum.kvnode.peer.PeerEvents;
 import dev.kvorum.kvnode.peer.PeerNetwork;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
-import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
-import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.ReplicaContext;
-import dev.kvorum.kvnode.shard.replica.ReplicaScheduler;
+import dev.kvorum.kvnode.shard.replica.background.BackgroundQueues;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
+import dev.kvorum.kvnode.shard.replica.thread.ReplicaScheduler;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import dev.kvorum.kvnode.shard.route.ReadLimit;
 import java.io.IOException;

@@ -1,14 +1,14 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.kvnode.clock.ClusterClock;
 import dev.kvorum.kvnode.control.JoinQueue;
-import dev.kvorum.kvnode.health.ClusterClock;
 import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.peer.PeerIdentity;
 import dev.kvorum.kvnode.peer.PeerNetwork;
 import dev.kvorum.kvnode.peer.RequestHandler;
-import dev.kvorum.kvnode.shard.replica.EventLog;
 import dev.kvorum.kvnode.shard.replica.NodeLiveness;
-import dev.kvorum.kvnode.shard.replica.NodePressure;
+import dev.kvorum.kvnode.shard.replica.context.NodePressure;
+import dev.kvorum.kvnode.shard.replica.event.EventLog;
 import dev.kvorum.kvnode.shard.route.DateCheck;
 import dev.kvorum.kvnode.shard.route.DeadlineWatch;
 import dev.kvorum.kvnode.shard.route.InFlightForwards;

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.node;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.config.NodeConfig;
 import dev.kvorum.kvnode.health.ProcessPauses;
 import dev.kvorum.kvnode.heap.HeapBudget;
@@ -16,10 +17,9 @@ import dev.kvorum.kvnode.peer.PeerSettings;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.peer.tcp.PeerLanes;
 import dev.kvorum.kvnode.shard.hosting.LocalReplicas;
-import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
-import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.ReplicaContext;
-import dev.kvorum.kvnode.shard.replica.ReplicaThreads;
+import dev.kvorum.kvnode.shard.replica.background.BackgroundQueues;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
+import dev.kvorum.kvnode.shard.replica.thread.ReplicaThreads;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import dev.kvorum.kvnode.shard.route.ReadLimit;
 import dev.kvorum.kvnode.system.OptionalThreads;

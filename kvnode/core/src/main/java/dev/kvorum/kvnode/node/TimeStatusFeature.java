@@ -6,7 +6,7 @@ import dev.kvorum.kvnode.health.TimeStatus;
 import dev.kvorum.kvnode.health.TimeStatus.CountedOutage;
 import dev.kvorum.kvnode.health.TimeStatus.ShardOutage;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
-import dev.kvorum.kvnode.shard.machine.TimeGap;
+import dev.kvorum.kvnode.shard.machine.time.TimeGap;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.time.Duration;
 import java.util.List;

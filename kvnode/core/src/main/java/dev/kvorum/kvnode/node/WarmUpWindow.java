@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.node;
 
-import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.clock.Clock;
 import java.time.Duration;
 import java.util.OptionalLong;
 

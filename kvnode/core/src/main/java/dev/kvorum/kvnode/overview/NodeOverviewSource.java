@@ -1,11 +1,11 @@
 package dev.kvorum.kvnode.overview;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.health.TimeStatus;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.RefusedCopy;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.NodeLiveness;
-import dev.kvorum.kvnode.shard.replica.RecentEvents;
+import dev.kvorum.kvnode.shard.replica.event.RecentEvents;
 import dev.kvorum.kvnode.shard.route.DeadlineWatch;
 import dev.kvorum.kvnode.shard.route.NodeContext;
 import java.util.List;

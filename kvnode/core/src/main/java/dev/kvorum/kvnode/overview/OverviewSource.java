@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.overview;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.health.TimeStatus;
 import dev.kvorum.kvnode.peer.RefusedCopy;
-import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.RecentEvents;
+import dev.kvorum.kvnode.shard.replica.event.RecentEvents;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

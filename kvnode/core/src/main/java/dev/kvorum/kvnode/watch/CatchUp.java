@@ -1,14 +1,14 @@
 package dev.kvorum.kvnode.watch;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.fair.FairPool;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.meta.shards.HashRange;
-import dev.kvorum.kvnode.shard.machine.WatchedChanges;
+import dev.kvorum.kvnode.shard.machine.query.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package dev.kvorum.kvnode.watch;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

@@ -1,12 +1,12 @@
 package dev.kvorum.kvnode.watch;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.meta.shards.HashRange;
-import dev.kvorum.kvnode.shard.machine.WatchedChanges;
+import dev.kvorum.kvnode.shard.machine.query.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

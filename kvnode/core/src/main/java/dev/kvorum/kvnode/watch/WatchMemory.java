@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.watch;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.fair.FairPool;
 import dev.kvorum.kvnode.fair.PoolSize;
@@ -7,7 +8,6 @@ import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;

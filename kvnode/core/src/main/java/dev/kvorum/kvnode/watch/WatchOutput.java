@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.watch;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

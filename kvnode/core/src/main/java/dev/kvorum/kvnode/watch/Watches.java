@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.watch;
 
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.heap.HeapBudget;
-import dev.kvorum.kvnode.shard.machine.WatchedChanges;
+import dev.kvorum.kvnode.shard.machine.query.WatchedChanges;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
 import java.util.List;
 import java.util.Map;

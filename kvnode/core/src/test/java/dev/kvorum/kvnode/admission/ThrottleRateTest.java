@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.FakeClock;
+import dev.kvorum.kvnode.clock.Clock;
+import dev.kvorum.kvnode.clock.FakeClock;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;

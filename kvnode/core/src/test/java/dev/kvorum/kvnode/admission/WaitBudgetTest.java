@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.admission;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.kvorum.kvnode.shard.replica.FakeClock;
+import dev.kvorum.kvnode.clock.FakeClock;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

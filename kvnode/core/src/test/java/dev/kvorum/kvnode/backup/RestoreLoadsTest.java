@@ -6,7 +6,7 @@ import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.FormedCluster;
 import dev.kvorum.kvnode.meta.Keyspace;
-import dev.kvorum.kvnode.shard.replica.CopyProgress;
+import dev.kvorum.kvnode.shard.replica.background.CopyProgress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.compare;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.compare.ComparisonRequest.ReadPage;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.View;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.util.List;
 
 /** Tells tests of other packages which rows of a small shard a comparison reads. */

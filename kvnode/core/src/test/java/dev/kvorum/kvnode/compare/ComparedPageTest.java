@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.clock.FakeClock;
 import dev.kvorum.kvnode.compare.ComparisonReply.Page;
 import dev.kvorum.kvnode.compare.ComparisonReply.Pairs;
 import dev.kvorum.kvnode.compare.ComparisonRequest.ReadPage;
@@ -16,9 +17,8 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.ComparisonCommand;
 import dev.kvorum.kvnode.meta.shards.Placement;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.EngineKeys;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
-import dev.kvorum.kvnode.shard.replica.FakeClock;
+import dev.kvorum.kvnode.shard.machine.format.EngineKeys;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.access.AllowedSites;
+import dev.kvorum.kvnode.clock.ClusterClock;
 import dev.kvorum.kvnode.control.bootstrap.BootstrapPlan;
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.health.ClusterClock;
 import dev.kvorum.kvnode.kube.KubeCluster;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.meta.balance.BalancerLimits;

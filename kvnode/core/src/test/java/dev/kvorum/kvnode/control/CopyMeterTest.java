@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.meta.MetaJson;
-import dev.kvorum.kvnode.shard.replica.CopyProgress;
-import dev.kvorum.kvnode.shard.replica.CopyProgress.Kind;
+import dev.kvorum.kvnode.shard.replica.background.CopyProgress;
+import dev.kvorum.kvnode.shard.replica.background.CopyProgress.Kind;
 import dev.kvorum.kvnode.text.ProgressText;
 import java.time.Duration;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.control;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.meta.balance.BalancerStep;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.ShardSeen;
 import dev.kvorum.kvnode.meta.shards.DeletionBounds;
@@ -16,7 +17,6 @@ import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import dev.kvorum.kvnode.peer.PeerResponseHandler;
 import dev.kvorum.kvnode.peer.PendingRequest;
 import dev.kvorum.kvnode.peer.RequestOnlyPeers;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import java.util.ArrayList;
 import java.util.List;

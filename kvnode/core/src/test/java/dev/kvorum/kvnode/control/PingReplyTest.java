@@ -3,9 +3,9 @@ package dev.kvorum.kvnode.control;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.kvorum.kvnode.health.DateReport;
+import dev.kvorum.kvnode.clock.DateReport;
 import dev.kvorum.kvnode.meta.nodes.NodeHealth;
-import dev.kvorum.kvnode.shard.machine.DateJumps;
+import dev.kvorum.kvnode.shard.machine.time.DateJumps;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.kvorum.kvnode.access.Tenant;
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.heap.HeapBudget;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.clock.ClusterClock;
+import dev.kvorum.kvnode.clock.DateReport;
+import dev.kvorum.kvnode.clock.FakeClock;
 import dev.kvorum.kvnode.meta.map.ClusterMap;
-import dev.kvorum.kvnode.shard.machine.DateJumps;
-import dev.kvorum.kvnode.shard.replica.EventLog;
-import dev.kvorum.kvnode.shard.replica.FakeClock;
+import dev.kvorum.kvnode.shard.machine.time.DateJumps;
+import dev.kvorum.kvnode.shard.replica.event.EventLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;

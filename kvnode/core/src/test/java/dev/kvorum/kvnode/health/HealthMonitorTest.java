@@ -2,12 +2,12 @@ package dev.kvorum.kvnode.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.map.BootstrapRecord;
 import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.meta.nodes.NodeHealth;
 import dev.kvorum.kvnode.meta.nodes.NodeHealth.Disk;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

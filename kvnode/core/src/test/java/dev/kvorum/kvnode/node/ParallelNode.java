@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.node;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.compare.ComparisonOptions;
 import dev.kvorum.kvnode.config.ConfigReader;
 import dev.kvorum.kvnode.config.NodeConfig;
@@ -14,8 +15,7 @@ import dev.kvorum.kvnode.meta.balance.BalancerLimits;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.shard.hosting.RepairOptions;
 import dev.kvorum.kvnode.shard.hosting.RepairPolicy;
-import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.ReplicaContext;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
-import dev.kvorum.kvnode.shard.replica.ReplicaScheduler;
+import dev.kvorum.kvnode.shard.replica.thread.ReplicaScheduler;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;

@@ -2,8 +2,8 @@ package dev.kvorum.kvnode.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kvorum.kvnode.clock.FakeClock;
 import dev.kvorum.kvnode.node.WarmUpWindow.State;
-import dev.kvorum.kvnode.shard.replica.FakeClock;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -7,7 +7,7 @@ import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.log.DiskSpaceLimits;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.log.WalOptions;
-import dev.kvorum.kvnode.shard.replica.ReplicaContext;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
 import dev.kvorum.kvnode.sim.Scenario.Kind;
 import dev.kvorum.kvnode.sim.Scenario.Shape;
 import dev.kvorum.kvnode.sim.faults.Fault;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.sim;
 
-import dev.kvorum.kvnode.shard.replica.EventLog;
+import dev.kvorum.kvnode.shard.replica.event.EventLog;
 import dev.kvorum.kvnode.sim.checkers.ClusterHistory;
 import dev.kvorum.kvnode.sim.world.EventQueue;
 import dev.kvorum.kvnode.sim.world.HeldRequests;

@@ -22,7 +22,7 @@ import dev.kvorum.kvnode.meta.balance.ClusterObservation.NodeSeen;
 import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import dev.kvorum.kvnode.shard.replica.CopyProgress;
+import dev.kvorum.kvnode.shard.replica.background.CopyProgress;
 import dev.kvorum.kvnode.shard.route.NodeControl.SafeToStop;
 import java.io.IOException;
 import java.time.Duration;

@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.kvorum.kvnode.access.AllowedSites;
 import dev.kvorum.kvnode.admission.RequestMemory;
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.http.auth.CrossSiteFilter;
 import dev.kvorum.kvnode.http.common.AuditLog;
 import dev.kvorum.kvnode.http.common.HttpOptions;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.usage.NodeUsage;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import io.helidon.http.Status;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.NodeReport.Traffic;
 import dev.kvorum.kvnode.control.NodeReporter;
@@ -27,7 +28,6 @@ import dev.kvorum.kvnode.meta.shards.DifferingKey;
 import dev.kvorum.kvnode.meta.shards.ShardChange;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import dev.kvorum.kvnode.shard.route.NodeControl.SafeToStop;
 import java.nio.charset.StandardCharsets;

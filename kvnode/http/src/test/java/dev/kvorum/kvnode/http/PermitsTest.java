@@ -3,11 +3,11 @@ package dev.kvorum.kvnode.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.control.AdminRequestOutcome;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.NodeReport.Traffic;
 import dev.kvorum.kvnode.control.NodeReporter;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import dev.kvorum.kvnode.shard.route.NodeControl.SafeToStop;
 import java.util.List;

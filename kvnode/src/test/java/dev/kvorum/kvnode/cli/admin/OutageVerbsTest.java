@@ -10,7 +10,7 @@ import dev.kvorum.kvnode.http.TestServers;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.RangeCommand;
 import dev.kvorum.kvnode.meta.StepCompleted;
-import dev.kvorum.kvnode.shard.machine.TimeCommand;
+import dev.kvorum.kvnode.shard.machine.entry.TimeCommand;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.Main;
 import dev.kvorum.kvnode.cli.Typed;
-import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import dev.kvorum.kvnode.sim.tests.SalvageHistory.Disk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import dev.kvorum.kvnode.cli.format.ExportWriter;
 import dev.kvorum.kvnode.cli.format.FileFormat;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.OptionalLong;

@@ -9,7 +9,7 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.RowProgress;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.meta.Keyspace;
-import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;

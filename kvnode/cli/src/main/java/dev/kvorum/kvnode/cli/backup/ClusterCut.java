@@ -17,7 +17,7 @@ import dev.kvorum.kvnode.cli.admin.AdminAnswer;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.RowProgress;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
-import dev.kvorum.kvnode.shard.replica.BackgroundRate;
+import dev.kvorum.kvnode.shard.replica.background.BackgroundRate;
 import dev.kvorum.kvnode.text.Base64Text;
 import dev.kvorum.kvnode.text.ProgressText;
 import dev.kvorum.kvnode.watch.WatchCursor;

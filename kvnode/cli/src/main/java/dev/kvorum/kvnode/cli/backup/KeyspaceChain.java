@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.cli.backup;
 
 import dev.kvorum.kvnode.backup.IncrementChain;
 import dev.kvorum.kvnode.cli.shell.RowProgress;
-import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.CutSource;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
-import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;

@@ -2,8 +2,8 @@ package dev.kvorum.kvnode.cli.backup;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.kvorum.kvnode.shard.machine.BackupRow;
-import dev.kvorum.kvnode.shard.machine.StoredValue;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.StoredValue;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.cli.backup;
 
 import dev.kvorum.kvnode.backup.RowChecksum;
-import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayDeque;

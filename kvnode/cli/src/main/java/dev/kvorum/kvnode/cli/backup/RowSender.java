@@ -6,7 +6,7 @@ import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.meta.shards.PartitionKey;
-import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

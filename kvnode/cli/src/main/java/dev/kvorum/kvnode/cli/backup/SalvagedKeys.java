@@ -4,7 +4,7 @@ import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.SalvagedReplica;
 import dev.kvorum.kvnode.backup.VersionChoice;
 import dev.kvorum.kvnode.cli.shell.RowProgress;
-import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import dev.kvorum.kvnode.text.PrintableText;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.cli.backup;
 import dev.kvorum.kvnode.backup.SalvageEvidence;
 import dev.kvorum.kvnode.backup.SalvageEvidence.PreparedWrite;
 import dev.kvorum.kvnode.cli.shell.RowProgress;
-import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import dev.kvorum.kvnode.text.PrintableText;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

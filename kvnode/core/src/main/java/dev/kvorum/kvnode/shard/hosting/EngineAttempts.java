@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.hosting;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.EngineException;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

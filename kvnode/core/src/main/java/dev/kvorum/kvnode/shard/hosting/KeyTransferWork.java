@@ -1,19 +1,19 @@
 package dev.kvorum.kvnode.shard.hosting;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.transfer.TransferSlice;
 import dev.kvorum.kvnode.engine.transfer.TransferringEngine;
 import dev.kvorum.kvnode.log.DiskSpaceMonitor;
-import dev.kvorum.kvnode.shard.machine.RowKind;
 import dev.kvorum.kvnode.shard.machine.ShardState;
-import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
-import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.DamageReports;
-import dev.kvorum.kvnode.shard.replica.MovedBytes;
+import dev.kvorum.kvnode.shard.machine.format.RowKind;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
-import dev.kvorum.kvnode.shard.replica.ReplicaContext;
+import dev.kvorum.kvnode.shard.replica.background.BackgroundQueues;
+import dev.kvorum.kvnode.shard.replica.background.MovedBytes;
+import dev.kvorum.kvnode.shard.replica.context.DamageReports;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

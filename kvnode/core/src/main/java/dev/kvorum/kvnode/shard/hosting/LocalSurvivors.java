@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.shard.hosting;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.engine.transfer.TransferringEngine;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Survivor;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.kvorum.kvnode.shard.hosting;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.log.ChecksummedJson.ChecksumStatus;
 import dev.kvorum.kvnode.log.DataDirectory;
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.meta.map.MetaFile;
 import dev.kvorum.kvnode.meta.nodes.NodeHealth.Repair;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.shard.hosting;
 
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
-import dev.kvorum.kvnode.shard.replica.ReplicaOptions;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaOptions;
 
 /** How far a replica is on its way from the map to its deletion. The internals have a diagram. */
 sealed interface ReplicaPhase {

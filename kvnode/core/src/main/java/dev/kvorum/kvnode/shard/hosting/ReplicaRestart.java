@@ -2,8 +2,8 @@ package dev.kvorum.kvnode.shard.hosting;
 
 import dev.kvorum.kvnode.log.RecoveredReplica;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
-import dev.kvorum.kvnode.shard.replica.ReplicaContext;
-import dev.kvorum.kvnode.shard.replica.ReplicaScheduler;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
+import dev.kvorum.kvnode.shard.replica.thread.ReplicaScheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

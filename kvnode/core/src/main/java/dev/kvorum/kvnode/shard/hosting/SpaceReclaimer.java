@@ -1,12 +1,12 @@
 package dev.kvorum.kvnode.shard.hosting;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.log.DiskSpace;
 import dev.kvorum.kvnode.log.DiskSpaceMonitor;
-import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
-import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.SnapshotDiskBudget;
+import dev.kvorum.kvnode.shard.replica.background.BackgroundQueues;
+import dev.kvorum.kvnode.shard.replica.context.SnapshotDiskBudget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

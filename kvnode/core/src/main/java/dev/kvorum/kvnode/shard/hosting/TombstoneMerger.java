@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.shard.hosting;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.RangeTombstone;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.shard.replica.ReplicaContext;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
 import java.time.Duration;
 import java.util.function.Function;
 

@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.View;
-import dev.kvorum.kvnode.shard.replica.DamageReports;
+import dev.kvorum.kvnode.shard.replica.context.DamageReports;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

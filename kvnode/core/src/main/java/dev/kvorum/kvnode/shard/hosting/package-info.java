@@ -9,6 +9,10 @@
  * record of which one needs which: a needed replica keeps its keys. {@code KeyTransferWork} ends
  * these dependencies by copying the keys.
  *
+ * <p>Stored data of 0.5.0 has no record of a dependency. {@code LocalLineage} finds such a
+ * dependency in the engines, and {@code ReplicaRepair} spares a replica on which an unreadable one
+ * may depend.
+ *
  * <p>Threads: replicas are opened and removed in the background, one task at a time; state machines
  * call {@code LocalLineage} in the turns of their replicas.
  */

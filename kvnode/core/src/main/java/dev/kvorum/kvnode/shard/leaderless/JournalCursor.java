@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
-import dev.kvorum.kvnode.shard.machine.JournalEntry;
-import dev.kvorum.kvnode.shard.machine.JournalPosition;
+import dev.kvorum.kvnode.shard.machine.register.JournalEntry;
+import dev.kvorum.kvnode.shard.machine.register.JournalPosition;
 import java.util.List;
 
 /**

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.RegisterReader;
+import dev.kvorum.kvnode.shard.machine.register.RegisterReader;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.MessageDispatcher;
 import java.time.Duration;

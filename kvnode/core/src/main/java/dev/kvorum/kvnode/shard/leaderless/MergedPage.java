@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.engine.KeyRange;
-import dev.kvorum.kvnode.shard.machine.RegisterPage;
-import dev.kvorum.kvnode.shard.machine.RegisterPage.Row;
+import dev.kvorum.kvnode.shard.machine.register.RegisterPage;
+import dev.kvorum.kvnode.shard.machine.register.RegisterPage.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.RegisterCommand;
-import dev.kvorum.kvnode.shard.machine.RegisterPage;
+import dev.kvorum.kvnode.shard.machine.register.RegisterCommand;
+import dev.kvorum.kvnode.shard.machine.register.RegisterPage;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.time.Duration;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.shard.leaderless;
 import dev.kvorum.kvnode.leaderless.Round;
 import dev.kvorum.kvnode.meta.shards.PartitionKey;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.RegisterValue;
+import dev.kvorum.kvnode.shard.machine.register.RegisterValue;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.ReadGroup;
 import dev.kvorum.kvnode.shard.route.RequestRetry.Attempt;

@@ -2,8 +2,8 @@ package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.leaderless.Round;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.RegisterPage;
-import dev.kvorum.kvnode.shard.machine.RegisterValue;
+import dev.kvorum.kvnode.shard.machine.register.RegisterPage;
+import dev.kvorum.kvnode.shard.machine.register.RegisterValue;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.ReadGroup;

@@ -2,10 +2,10 @@ package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.meta.shards.Placement;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.JournalPosition;
-import dev.kvorum.kvnode.shard.machine.KeyJournal;
-import dev.kvorum.kvnode.shard.machine.RegisterCommand;
-import dev.kvorum.kvnode.shard.machine.RegisterMachine;
+import dev.kvorum.kvnode.shard.machine.register.JournalPosition;
+import dev.kvorum.kvnode.shard.machine.register.KeyJournal;
+import dev.kvorum.kvnode.shard.machine.register.RegisterCommand;
+import dev.kvorum.kvnode.shard.machine.register.RegisterMachine;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.time.Duration;
 import java.util.HashSet;

@@ -1,17 +1,17 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.leaderless.Round;
 import dev.kvorum.kvnode.leaderless.Version;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.RegisterCommand;
-import dev.kvorum.kvnode.shard.machine.RegisterMachine;
-import dev.kvorum.kvnode.shard.machine.RegisterPage;
-import dev.kvorum.kvnode.shard.machine.RegisterReader;
-import dev.kvorum.kvnode.shard.machine.RegisterState;
-import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.machine.register.RegisterCommand;
+import dev.kvorum.kvnode.shard.machine.register.RegisterMachine;
+import dev.kvorum.kvnode.shard.machine.register.RegisterPage;
+import dev.kvorum.kvnode.shard.machine.register.RegisterReader;
+import dev.kvorum.kvnode.shard.machine.register.RegisterState;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.time.Duration;
 import java.util.LinkedHashSet;

@@ -1,11 +1,11 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
-import dev.kvorum.kvnode.shard.machine.JournalEntry;
-import dev.kvorum.kvnode.shard.machine.JournalPosition;
-import dev.kvorum.kvnode.shard.machine.KeyJournal;
-import dev.kvorum.kvnode.shard.machine.RegisterPage;
-import dev.kvorum.kvnode.shard.machine.RegisterValue;
-import dev.kvorum.kvnode.shard.machine.WireBuffer;
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
+import dev.kvorum.kvnode.shard.machine.register.JournalEntry;
+import dev.kvorum.kvnode.shard.machine.register.JournalPosition;
+import dev.kvorum.kvnode.shard.machine.register.KeyJournal;
+import dev.kvorum.kvnode.shard.machine.register.RegisterPage;
+import dev.kvorum.kvnode.shard.machine.register.RegisterValue;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import java.nio.ByteBuffer;
 import java.util.List;

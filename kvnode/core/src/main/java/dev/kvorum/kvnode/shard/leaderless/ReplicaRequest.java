@@ -4,8 +4,8 @@ import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.peer.PeerRequestKind;
-import dev.kvorum.kvnode.shard.machine.JournalPosition;
-import dev.kvorum.kvnode.shard.machine.WireBuffer;
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
+import dev.kvorum.kvnode.shard.machine.register.JournalPosition;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -1,19 +1,19 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.leaderless.Version;
 import dev.kvorum.kvnode.peer.Reply;
 import dev.kvorum.kvnode.peer.RequestHandler;
-import dev.kvorum.kvnode.shard.machine.KeyJournal;
-import dev.kvorum.kvnode.shard.machine.RegisterCommand;
-import dev.kvorum.kvnode.shard.machine.RegisterMachine;
-import dev.kvorum.kvnode.shard.machine.RegisterPage;
-import dev.kvorum.kvnode.shard.machine.RegisterReader;
-import dev.kvorum.kvnode.shard.machine.RegisterValue;
+import dev.kvorum.kvnode.shard.machine.register.KeyJournal;
+import dev.kvorum.kvnode.shard.machine.register.RegisterCommand;
+import dev.kvorum.kvnode.shard.machine.register.RegisterMachine;
+import dev.kvorum.kvnode.shard.machine.register.RegisterPage;
+import dev.kvorum.kvnode.shard.machine.register.RegisterReader;
+import dev.kvorum.kvnode.shard.machine.register.RegisterValue;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.LocalShards;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
-import dev.kvorum.kvnode.shard.machine.RegisterValue;
+import dev.kvorum.kvnode.shard.machine.register.RegisterValue;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

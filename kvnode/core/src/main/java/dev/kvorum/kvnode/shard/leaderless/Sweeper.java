@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.meta.shards.IntendedRole;
 import dev.kvorum.kvnode.meta.shards.ShardChange;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
-import dev.kvorum.kvnode.health.ClusterClock;
+import dev.kvorum.kvnode.clock.Clock;
+import dev.kvorum.kvnode.clock.ClusterClock;
 import dev.kvorum.kvnode.leaderless.HybridClock;
 import dev.kvorum.kvnode.leaderless.Version;
 import dev.kvorum.kvnode.log.ChecksummedJson.ChecksumStatus;
 import dev.kvorum.kvnode.log.Disk;
 import dev.kvorum.kvnode.meta.json.OmittedIfDefault;
 import dev.kvorum.kvnode.meta.map.MetaFile;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.DateCheck;
 import java.io.IOException;
 import java.time.Duration;

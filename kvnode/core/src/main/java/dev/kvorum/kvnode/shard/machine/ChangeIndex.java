@@ -12,6 +12,8 @@ import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
 import dev.kvorum.kvnode.meta.shards.PartitionKey;
 import dev.kvorum.kvnode.meta.shards.ShardSettings;
+import dev.kvorum.kvnode.shard.machine.format.EngineKeys;
+import dev.kvorum.kvnode.shard.machine.format.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,14 +24,14 @@ import java.util.TreeMap;
 
 /**
  * Which keys were changed last, in the order of their versions, for watches ({@link ChangeReader})
- * and incremental backups ({@link IncrementRows}). {@link HistoryKeeps} says what else it has.
+ * and incremental backups ({@code IncrementRows}). {@link HistoryKeeps} says what else it has.
  *
  * <p>The rows of version 0 are {@link Watermark}s: each holds from the hash in its key up to that
  * of the next one. They move with the keys when shards split and merge. One watermark for the whole
  * shard would not do: the versions of two shards that merge are unrelated, and the higher watermark
  * would end the watches of the other one's keys.
  */
-final class ChangeIndex implements ShardTable {
+public final class ChangeIndex implements ShardTable {
 
   /** Above this number older rows of a shard are removed, whatever their age. */
   static final int ROWS_MAX = 1_000_000;
@@ -324,7 +326,7 @@ final class ChangeIndex implements ShardTable {
   }
 
   /** By the first hash for which each holds. */
-  static NavigableMap<Long, Watermark> watermarks(View view) {
+  public static NavigableMap<Long, Watermark> watermarks(View view) {
     NavigableMap<Long, Watermark> watermarks = new TreeMap<>();
     var rows = new KeyRange(EngineKeys.change(0, 0), FIRST_ROW);
     try (Cursor found = view.scan(rows, Direction.FORWARD)) {

@@ -5,6 +5,11 @@ import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.shard.machine.format.Counters;
+import dev.kvorum.kvnode.shard.machine.format.EngineKeys;
+import dev.kvorum.kvnode.shard.machine.format.StoredValue;
+import dev.kvorum.kvnode.shard.machine.query.ChangesRequest;
+import dev.kvorum.kvnode.shard.machine.query.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
@@ -42,7 +47,7 @@ final class ChangeReader {
 
   /**
    * Empty if this replica has applied less than the client may have seen. The shard's state is
-   * compared before and after the view is taken, as in {@link EngineReader}. The watermarks are
+   * compared before and after the view is taken, as in {@code EngineReader}. The watermarks are
    * looked at again, too: a snapshot may have replaced the engine's content.
    */
   Optional<ShardChanges> page(ChangesRequest request) {

@@ -1,5 +1,8 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.shard.machine.format.EngineKeys;
+import dev.kvorum.kvnode.shard.machine.format.StoredValue;
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -13,7 +16,7 @@ import java.util.OptionalLong;
  *
  * @param stampMillis when it was changed
  */
-record ChangedRow(Change change, long stampMillis, byte[] key) {
+public record ChangedRow(Change change, long stampMillis, byte[] key) {
   /**
    * A larger value has a row of its own, {@link EngineKeys#changedValue}, which is deleted unread.
    */

@@ -5,6 +5,11 @@ import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import dev.kvorum.kvnode.raft.LogPosition;
+import dev.kvorum.kvnode.shard.machine.entry.ChildShard;
+import dev.kvorum.kvnode.shard.machine.format.Counters;
+import dev.kvorum.kvnode.shard.machine.format.EngineKeys;
+import dev.kvorum.kvnode.shard.machine.format.RowKind;
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
 import java.nio.ByteBuffer;
 
 /**

@@ -12,6 +12,8 @@ import dev.kvorum.kvnode.shard.machine.command.TransactionPart;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
+import dev.kvorum.kvnode.shard.machine.entry.KeptOutcomes;
+import dev.kvorum.kvnode.shard.machine.entry.WriteDigest;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;

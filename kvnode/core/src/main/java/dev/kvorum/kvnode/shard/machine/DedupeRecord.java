@@ -1,6 +1,9 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.access.Sha256;
+import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.entry.KeptOutcomes;
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;

@@ -1,6 +1,9 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.shard.machine.entry.LogCommand;
+import dev.kvorum.kvnode.shard.machine.format.Counters;
+import dev.kvorum.kvnode.shard.machine.format.StoredValue;
 import java.util.Optional;
 
 /**

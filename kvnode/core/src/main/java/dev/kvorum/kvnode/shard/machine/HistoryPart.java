@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.NavigableMap;
 
 /** A position in hashes that have one watermark. */
-record HistoryPart(WatchPosition position, Watermark watermark) {
+public record HistoryPart(WatchPosition position, Watermark watermark) {
   /** Divides the positions within a range at the watermarks. */
-  static List<HistoryPart> of(
+  public static List<HistoryPart> of(
       NavigableMap<Long, Watermark> watermarks, List<WatchPosition> positions, HashRange covered) {
     List<HistoryPart> parts = new ArrayList<>();
     for (var entry : watermarks.entrySet()) {
@@ -25,7 +25,7 @@ record HistoryPart(WatchPosition position, Watermark watermark) {
   }
 
   /** Whether no row after a position within a range was removed (safety rule A13). */
-  static boolean hasAll(
+  public static boolean hasAll(
       NavigableMap<Long, Watermark> watermarks, List<WatchPosition> positions, HashRange covered) {
     return !watermarks.headMap(covered.from(), true).isEmpty()
         && of(watermarks, positions, covered).stream()
@@ -33,12 +33,12 @@ record HistoryPart(WatchPosition position, Watermark watermark) {
   }
 
   /** The version that all parts have reached. */
-  static long reached(List<HistoryPart> parts) {
+  public static long reached(List<HistoryPart> parts) {
     return parts.stream().mapToLong(part -> part.position.version()).min().orElseThrow();
   }
 
   /** The same, moved over a gap that no change of its hashes is in. */
-  HistoryPart skipGap() {
+  public HistoryPart skipGap() {
     return new HistoryPart(watermark.skipGap(position), watermark);
   }
 
@@ -48,7 +48,7 @@ record HistoryPart(WatchPosition position, Watermark watermark) {
   }
 
   /** Positions belong to hashes, never to shards (safety rule H5). */
-  boolean wants(IndexedChange change) {
+  public boolean wants(IndexedChange change) {
     return position.range().contains(change.hash()) && position.version() < change.version();
   }
 }

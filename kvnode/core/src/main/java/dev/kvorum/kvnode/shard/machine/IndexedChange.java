@@ -1,12 +1,14 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.KeyValue;
+import dev.kvorum.kvnode.shard.machine.format.EngineKeys;
+import dev.kvorum.kvnode.shard.machine.format.StoredValue;
 import java.util.Optional;
 
 /** A row of the change index with what its key in the engine says. */
-record IndexedChange(long version, int hash, ChangedRow row) {
+public record IndexedChange(long version, int hash, ChangedRow row) {
 
-  static IndexedChange decode(KeyValue row) {
+  public static IndexedChange decode(KeyValue row) {
     return new IndexedChange(
         EngineKeys.versionOfChange(row.key()),
         EngineKeys.hashOfChange(row.key()),
@@ -23,7 +25,7 @@ record IndexedChange(long version, int hash, ChangedRow row) {
   }
 
   /** Whether the key is as this change has left it. That holds for its last change at least. */
-  boolean isCurrent(Optional<byte[]> stored) {
+  public boolean isCurrent(Optional<byte[]> stored) {
     return switch (row.change()) {
       case ChangedRow.Put _ -> stored.isPresent() && StoredValue.versionOf(stored.get()) == etag();
       case ChangedRow.Removal _ -> stored.isEmpty();

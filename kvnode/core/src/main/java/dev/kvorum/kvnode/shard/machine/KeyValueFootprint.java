@@ -4,6 +4,10 @@ import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.command.Proposal;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
+import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
+import dev.kvorum.kvnode.shard.machine.entry.ShardCommandCodec;
+import dev.kvorum.kvnode.shard.machine.entry.ValueBytes;
 import java.util.List;
 
 /** The footprint of a {@link KeyValueMachine}. */

@@ -13,9 +13,26 @@ import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.shard.machine.command.ForwardId;
 import dev.kvorum.kvnode.shard.machine.command.Proposal;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.entry.ChildShard;
+import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.entry.FillPage;
+import dev.kvorum.kvnode.shard.machine.entry.FillPosition;
+import dev.kvorum.kvnode.shard.machine.entry.LogCommand;
+import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
+import dev.kvorum.kvnode.shard.machine.entry.ShardCommandCodec;
+import dev.kvorum.kvnode.shard.machine.entry.TimeCommand;
+import dev.kvorum.kvnode.shard.machine.entry.ValueBytes;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.Counters;
+import dev.kvorum.kvnode.shard.machine.format.EngineKeys;
+import dev.kvorum.kvnode.shard.machine.format.RowKind;
+import dev.kvorum.kvnode.shard.machine.format.StoredValue;
+import dev.kvorum.kvnode.shard.machine.query.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
+import dev.kvorum.kvnode.shard.machine.time.StampClock;
+import dev.kvorum.kvnode.shard.machine.time.TimeState;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -52,7 +69,7 @@ public final class KeyValueMachine implements StateMachine {
   private Optional<ShardState> state = Optional.empty();
   private ChangeListener changeListener = ChangeListener.NONE;
 
-  /** Also empty while the engine changes from one state to the next: see {@link EngineReader}. */
+  /** Also empty while the engine changes from one state to the next: see {@code EngineReader}. */
   private volatile Optional<ShardState> published = Optional.empty();
 
   /**

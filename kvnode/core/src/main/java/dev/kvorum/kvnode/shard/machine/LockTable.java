@@ -7,6 +7,8 @@ import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.command.KeyAccess;
+import dev.kvorum.kvnode.shard.machine.format.EngineKeys;
+import dev.kvorum.kvnode.shard.machine.format.RowKind;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LockTable implements ShardTable {
   /** One lock on a key. */
-  record Holder(AttemptId attempt, long ticket, boolean isExclusive) {}
+  public record Holder(AttemptId attempt, long ticket, boolean isExclusive) {}
 
   private final Map<AttemptId, List<PartitionLocks>> byAttempt = new ConcurrentHashMap<>();
   private final Map<HashedKey, List<Holder>> byKey = new HashMap<>();
@@ -76,12 +78,12 @@ public final class LockTable implements ShardTable {
   }
 
   /** The locks of a key for a reader. Any thread. */
-  List<Holder> holders(byte[] key) {
+  public List<Holder> holders(byte[] key) {
     return published.isEmpty() ? List.of() : published.getOrDefault(new HashedKey(key), List.of());
   }
 
   /** A copy of the locks in a range for a reader. Any thread. */
-  NavigableMap<byte[], List<Holder>> holders(KeyRange range) {
+  public NavigableMap<byte[], List<Holder>> holders(KeyRange range) {
     NavigableMap<byte[], List<Holder>> copy = new TreeMap<>(Arrays::compareUnsigned);
     if (!published.isEmpty()) {
       published.forEach(
@@ -95,7 +97,7 @@ public final class LockTable implements ShardTable {
   }
 
   /** Whether one of the locks is exclusive, and has one of these tickets. */
-  static boolean isAwaited(List<Holder> holders, LongPredicate tickets) {
+  public static boolean isAwaited(List<Holder> holders, LongPredicate tickets) {
     return !holders.isEmpty()
         && holders.getFirst().isExclusive()
         && tickets.test(holders.getFirst().ticket());
@@ -105,7 +107,7 @@ public final class LockTable implements ShardTable {
     return byAttempt.getOrDefault(attempt, List.of());
   }
 
-  List<PartitionLocks> all() {
+  public List<PartitionLocks> all() {
     return byAttempt.values().stream().flatMap(List::stream).toList();
   }
 

@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.shard.machine.format.StoredValue;
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -26,7 +28,7 @@ public record LockedKey(
     KEEP
   }
 
-  static LockedKey read(byte[] key) {
+  public static LockedKey read(byte[] key) {
     return new LockedKey(key, Intent.READ, NO_VALUE, OptionalLong.empty(), 0);
   }
 
@@ -47,7 +49,7 @@ public record LockedKey(
   }
 
   /** Only puts and deletions keep it. */
-  LockedKey withVersion(long reserved) {
+  public LockedKey withVersion(long reserved) {
     return intent == Intent.PUT || intent == Intent.DELETE
         ? new LockedKey(key, intent, value, ttlMillis, reserved)
         : this;
@@ -62,7 +64,7 @@ public record LockedKey(
   }
 
   /** The deadline of the key after a commit at a stamp. */
-  long deadline(Optional<byte[]> stored, long nowMillis) {
+  public long deadline(Optional<byte[]> stored, long nowMillis) {
     return ttlMillis.isPresent()
         ? VersionedValues.deadline(ttlMillis.getAsLong(), nowMillis)
         : StoredValue.deadlineOf(stored.orElseThrow());

@@ -1,6 +1,9 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.format.AttemptCodec;
+import dev.kvorum.kvnode.shard.machine.format.EngineKeys;
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
 import java.util.List;
 
 /**
@@ -13,15 +16,15 @@ public record PartitionLocks(AttemptId attempt, int hash, long ticket, List<Lock
   /** The heap of a lock, without its key and value. */
   static final int KEY_BYTES = 400;
 
-  byte[] engineKey() {
+  public byte[] engineKey() {
     return EngineKeys.locks(hash, attempt);
   }
 
-  boolean hasWrites() {
+  public boolean hasWrites() {
     return keys.stream().anyMatch(LockedKey::isWrite);
   }
 
-  long heapBytes() {
+  public long heapBytes() {
     long bytes = 0;
     for (LockedKey each : keys) {
       bytes += KEY_BYTES + each.key().length + each.value().length;
@@ -29,14 +32,14 @@ public record PartitionLocks(AttemptId attempt, int hash, long ticket, List<Lock
     return bytes;
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     WireBuffer out = AttemptCodec.attempt(attempt, new WireBuffer().u8(FORMAT));
     out.u32(hash).u64(ticket).u32(keys.size());
     keys.forEach(key -> key.encode(out));
     return out.done();
   }
 
-  static PartitionLocks decode(byte[] bytes) {
+  public static PartitionLocks decode(byte[] bytes) {
     return WireBuffer.read(
         bytes,
         "a lock",

@@ -3,6 +3,8 @@ package dev.kvorum.kvnode.shard.machine;
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
+import dev.kvorum.kvnode.shard.machine.format.RowKind;
 import java.util.Optional;
 
 /**

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.shard.machine;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
+import dev.kvorum.kvnode.shard.machine.time.TimeState;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,7 +48,7 @@ public interface StateMachine {
 
   /**
    * The shard's state as of the last entry applied. Empty where it isn't known, and for a moment
-   * while it changes. Thread-safe; to read keys from the engine, use {@link EngineReader}.
+   * while it changes. Thread-safe; to read keys from the engine, use {@code EngineReader}.
    */
   Optional<ShardState> shardState();
 

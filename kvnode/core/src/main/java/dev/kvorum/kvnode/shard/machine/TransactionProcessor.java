@@ -6,6 +6,8 @@ import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.Transaction.Op;
 import dev.kvorum.kvnode.shard.machine.command.TransactionPart;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
+import dev.kvorum.kvnode.shard.machine.format.EngineKeys;
+import dev.kvorum.kvnode.shard.machine.format.StoredValue;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,6 +1,8 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
+import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.entry.StepCodec;
 
 /** All that a shard keeps of transactions across shards. */
 public record TransactionTables(LockTable locks, DecisionTable decisions) {

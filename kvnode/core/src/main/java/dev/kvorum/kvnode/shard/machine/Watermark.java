@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import java.nio.ByteBuffer;
 import java.util.function.IntSupplier;
@@ -14,7 +15,7 @@ import java.util.function.IntSupplier;
  *     keyspace was restored
  * @param reserved at least so many of the later versions were taken by prepares, and are no changes
  */
-record Watermark(long version, long gapFrom, long gapTo, long reserved) {
+public record Watermark(long version, long gapFrom, long gapTo, long reserved) {
 
   /** Of a history that begins after a version. */
   static Watermark after(long version) {

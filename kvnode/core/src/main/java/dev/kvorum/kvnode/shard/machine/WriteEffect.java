@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.shard.machine.command.Command;
+import dev.kvorum.kvnode.shard.machine.format.StoredValue;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.Optional;
 import java.util.OptionalLong;

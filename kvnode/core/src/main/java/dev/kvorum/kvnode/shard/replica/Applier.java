@@ -6,9 +6,11 @@ import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.Invariant;
 import dev.kvorum.kvnode.raft.RaftCore;
-import dev.kvorum.kvnode.shard.machine.ShardCommand;
-import dev.kvorum.kvnode.shard.machine.ShardCommandCodec;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
+import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
+import dev.kvorum.kvnode.shard.machine.entry.ShardCommandCodec;
+import dev.kvorum.kvnode.shard.replica.context.ComparisonListener;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
 import java.util.List;
 import java.util.OptionalLong;
 

@@ -1,15 +1,16 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.RaftCore;
-import dev.kvorum.kvnode.shard.machine.AgreedDate;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.ShardState;
-import dev.kvorum.kvnode.shard.machine.StepBack;
-import dev.kvorum.kvnode.shard.machine.StoredValue;
-import dev.kvorum.kvnode.shard.machine.TimeCommand;
-import dev.kvorum.kvnode.shard.machine.TimeState;
+import dev.kvorum.kvnode.shard.machine.entry.TimeCommand;
+import dev.kvorum.kvnode.shard.machine.format.StoredValue;
+import dev.kvorum.kvnode.shard.machine.time.AgreedDate;
+import dev.kvorum.kvnode.shard.machine.time.StepBack;
+import dev.kvorum.kvnode.shard.machine.time.TimeState;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -7,6 +7,9 @@ import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftCore;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaOptions;
+import dev.kvorum.kvnode.shard.replica.snapshot.SnapshotOffer;
 import java.time.Duration;
 
 /**

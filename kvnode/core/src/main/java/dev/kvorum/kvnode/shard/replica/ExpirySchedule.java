@@ -1,9 +1,9 @@
 package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.engine.StepSize;
-import dev.kvorum.kvnode.shard.machine.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
-import dev.kvorum.kvnode.shard.machine.StoredValue;
+import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.format.StoredValue;
 import java.time.Duration;
 import java.util.OptionalLong;
 

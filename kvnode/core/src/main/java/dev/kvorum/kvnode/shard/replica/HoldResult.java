@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
-import dev.kvorum.kvnode.shard.machine.ShardView;
+import dev.kvorum.kvnode.shard.machine.read.ShardView;
 
 /** How a leader answers the request to hold its writes. */
 public sealed interface HoldResult {

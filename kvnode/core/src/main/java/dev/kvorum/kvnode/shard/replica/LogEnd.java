@@ -5,12 +5,12 @@ import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.raft.RaftStatus;
-import dev.kvorum.kvnode.shard.machine.CommandCodec;
-import dev.kvorum.kvnode.shard.machine.FillPage;
-import dev.kvorum.kvnode.shard.machine.LogCommand;
-import dev.kvorum.kvnode.shard.machine.ShardCommand;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
-import dev.kvorum.kvnode.shard.machine.TimeCommand;
+import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.entry.FillPage;
+import dev.kvorum.kvnode.shard.machine.entry.LogCommand;
+import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
+import dev.kvorum.kvnode.shard.machine.entry.TimeCommand;
 
 /**
  * How far the log of a shard's replica goes, with the entries that are not known to be committed.

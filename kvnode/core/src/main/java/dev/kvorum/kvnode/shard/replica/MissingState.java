@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.shard.replica;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftCore;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
 import java.time.Duration;
 
 /**

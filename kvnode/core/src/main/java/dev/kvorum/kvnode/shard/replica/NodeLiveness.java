@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.raft.RaftOptions;
+import dev.kvorum.kvnode.shard.replica.event.EventLog;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

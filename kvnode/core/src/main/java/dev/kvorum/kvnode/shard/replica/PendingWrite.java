@@ -1,14 +1,15 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.raft.EntryKind;
-import dev.kvorum.kvnode.shard.machine.CommandCodec;
-import dev.kvorum.kvnode.shard.machine.ShardCommand;
-import dev.kvorum.kvnode.shard.machine.ShardCommandCodec;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Proposal;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
+import dev.kvorum.kvnode.shard.machine.entry.ShardCommandCodec;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.util.List;

@@ -10,6 +10,10 @@ import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.raft.RestoredState;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
+import dev.kvorum.kvnode.shard.replica.background.CopyProgress;
+import dev.kvorum.kvnode.shard.replica.context.Contradictions;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaOptions;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -395,7 +399,7 @@ public final class RaftReplica {
   }
 
   /** See {@link RaftCore#stalled}. On its replica thread. */
-  void stalled(long nanos) {
+  public void stalled(long nanos) {
     driver.stalled(nanos);
   }
 

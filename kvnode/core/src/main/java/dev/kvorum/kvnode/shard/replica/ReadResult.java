@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.Optional;
 

@@ -2,6 +2,8 @@ package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.raft.RaftStatus;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaOptions;
 import java.util.ArrayList;
 import java.util.List;
 

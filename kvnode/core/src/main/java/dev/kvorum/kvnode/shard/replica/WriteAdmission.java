@@ -8,6 +8,9 @@ import dev.kvorum.kvnode.shard.machine.Footprint;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.replica.context.NodePressure;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaOptions;
+import dev.kvorum.kvnode.shard.replica.context.ReplicatedShare;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 

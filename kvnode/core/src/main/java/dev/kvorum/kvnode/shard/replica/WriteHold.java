@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.shard.replica;
 
 import dev.kvorum.kvnode.raft.RaftCore;
-import dev.kvorum.kvnode.shard.machine.ShardView;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
+import dev.kvorum.kvnode.shard.machine.read.ShardView;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;

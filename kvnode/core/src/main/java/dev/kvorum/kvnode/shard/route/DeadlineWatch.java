@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.PeerResponseHandler;
 import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.PendingRequest;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.fair.FairPool;
 import dev.kvorum.kvnode.fair.Places;
 import dev.kvorum.kvnode.fair.PoolSize;
 import dev.kvorum.kvnode.heap.TenantLedger;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.meta.map.ClusterMap;
@@ -9,7 +10,6 @@ import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Changes;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.FindRecord;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Read;

@@ -1,10 +1,10 @@
 package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.engine.EngineException;
-import dev.kvorum.kvnode.shard.machine.Consistency;
-import dev.kvorum.kvnode.shard.machine.RowMerge;
-import dev.kvorum.kvnode.shard.machine.ScanRequest;
-import dev.kvorum.kvnode.shard.machine.ShardRows;
+import dev.kvorum.kvnode.shard.machine.query.Consistency;
+import dev.kvorum.kvnode.shard.machine.query.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.read.RowMerge;
+import dev.kvorum.kvnode.shard.machine.read.ShardRows;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;

@@ -1,12 +1,12 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.health.KnownHealth;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.KeyJournal;
-import dev.kvorum.kvnode.shard.machine.RegisterMachine;
-import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.machine.register.KeyJournal;
+import dev.kvorum.kvnode.shard.machine.register.RegisterMachine;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.util.Collection;
 import java.util.Map;

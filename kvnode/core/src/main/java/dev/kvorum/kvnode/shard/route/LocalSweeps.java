@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.shard.machine.ShardState;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.time.Duration;
 import java.util.Collection;

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.peer.Peers;
-import dev.kvorum.kvnode.shard.replica.Clock;
 
 /**
  * This node: its map of the cluster, its replicas, and its connections to the other nodes.

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.map.ClusterMap;
@@ -10,9 +11,8 @@ import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
-import dev.kvorum.kvnode.shard.machine.RegisterMachine;
-import dev.kvorum.kvnode.shard.machine.RegisterState;
-import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.shard.machine.register.RegisterMachine;
+import dev.kvorum.kvnode.shard.machine.register.RegisterState;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.shard.route;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.meta.shards.PartitionKey;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.query.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.meta.map.ClusterMap;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.util.concurrent.Executor;
 
 /**

@@ -1,12 +1,12 @@
 package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.peer.PeerRequestKind;
-import dev.kvorum.kvnode.shard.machine.ChangesRequest;
-import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.RecordLookup;
-import dev.kvorum.kvnode.shard.machine.ScanRequest;
-import dev.kvorum.kvnode.shard.machine.WatchedChanges;
-import dev.kvorum.kvnode.shard.machine.WireBuffer;
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
+import dev.kvorum.kvnode.shard.machine.query.ChangesRequest;
+import dev.kvorum.kvnode.shard.machine.query.Consistency;
+import dev.kvorum.kvnode.shard.machine.query.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.query.WatchedChanges;
 import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Changes;

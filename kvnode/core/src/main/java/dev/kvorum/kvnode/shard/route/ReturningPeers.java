@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.route;
 
-import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.TimeAway;
+import dev.kvorum.kvnode.clock.Clock;
+import dev.kvorum.kvnode.clock.TimeAway;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;

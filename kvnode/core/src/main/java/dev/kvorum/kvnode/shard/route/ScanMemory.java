@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.fair.FairPool;
 import dev.kvorum.kvnode.fair.PoolSize;
 import dev.kvorum.kvnode.fair.Requester;
@@ -9,7 +10,6 @@ import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.shard.route;
 
-import dev.kvorum.kvnode.shard.machine.ChangesRequest;
-import dev.kvorum.kvnode.shard.machine.Consistency;
 import dev.kvorum.kvnode.shard.machine.RecordLookup;
+import dev.kvorum.kvnode.shard.machine.query.ChangesRequest;
+import dev.kvorum.kvnode.shard.machine.query.Consistency;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.shard.route;
 
-import dev.kvorum.kvnode.shard.machine.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.query.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 
 /**

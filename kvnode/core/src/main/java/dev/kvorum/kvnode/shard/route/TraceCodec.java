@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.shard.route;
 
-import dev.kvorum.kvnode.shard.machine.WireBuffer;
+import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
 import dev.kvorum.kvnode.shard.replica.Stage;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -1,11 +1,11 @@
 package dev.kvorum.kvnode.shard.transaction;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.RequestTrace;
 import dev.kvorum.kvnode.shard.route.Router;
 import dev.kvorum.kvnode.shard.route.StepResult;

@@ -2,8 +2,8 @@ package dev.kvorum.kvnode.shard.hosting;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kvorum.kvnode.clock.FakeClock;
 import dev.kvorum.kvnode.meta.nodes.NodeHealth.Repair;
-import dev.kvorum.kvnode.shard.replica.FakeClock;
 import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.time.Duration;
 import java.util.stream.IntStream;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
-import dev.kvorum.kvnode.shard.machine.RegisterValue;
+import dev.kvorum.kvnode.shard.machine.register.RegisterValue;
 
 /** Takes the replicas to agree on all keys of a group but the first: for a mutant. */
 final class FirstKeyOnly {

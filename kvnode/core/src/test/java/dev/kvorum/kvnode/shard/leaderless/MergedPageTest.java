@@ -3,9 +3,9 @@ package dev.kvorum.kvnode.shard.leaderless;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.engine.KeyRange;
-import dev.kvorum.kvnode.shard.machine.RegisterPage;
-import dev.kvorum.kvnode.shard.machine.RegisterPage.Row;
-import dev.kvorum.kvnode.shard.machine.RegisterValue;
+import dev.kvorum.kvnode.shard.machine.register.RegisterPage;
+import dev.kvorum.kvnode.shard.machine.register.RegisterPage.Row;
+import dev.kvorum.kvnode.shard.machine.register.RegisterValue;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.leaderless;
 
 import dev.kvorum.kvnode.leaderless.Version;
-import dev.kvorum.kvnode.shard.machine.RegisterCommand;
+import dev.kvorum.kvnode.shard.machine.register.RegisterCommand;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.util.function.Consumer;

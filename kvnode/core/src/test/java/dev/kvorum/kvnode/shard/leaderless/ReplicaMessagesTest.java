@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.shard.leaderless;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.kvorum.kvnode.shard.machine.RegisterValue;
+import dev.kvorum.kvnode.shard.machine.register.RegisterValue;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;

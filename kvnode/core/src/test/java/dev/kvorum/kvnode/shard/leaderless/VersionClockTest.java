@@ -3,9 +3,9 @@ package dev.kvorum.kvnode.shard.leaderless;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.clock.Clock;
+import dev.kvorum.kvnode.clock.FakeClock;
 import dev.kvorum.kvnode.leaderless.Version;
-import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.FakeClock;
 import dev.kvorum.kvnode.shard.route.DateCheck;
 import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;

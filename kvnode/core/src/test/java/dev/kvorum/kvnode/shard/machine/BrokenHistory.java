@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import java.util.List;
 import java.util.NavigableMap;

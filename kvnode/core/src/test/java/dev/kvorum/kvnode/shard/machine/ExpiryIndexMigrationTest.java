@@ -11,6 +11,8 @@ import dev.kvorum.kvnode.engine.EngineUnderTest;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.raft.Entry;
+import dev.kvorum.kvnode.shard.machine.format.EngineKeys;
+import dev.kvorum.kvnode.shard.machine.format.StoredValue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

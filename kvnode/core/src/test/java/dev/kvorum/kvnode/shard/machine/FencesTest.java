@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.engine.EngineUnderTest;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
+import dev.kvorum.kvnode.shard.machine.format.Counters;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.command.ForwardId;
 import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
 import java.util.HexFormat;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.shard.machine.format.StoredValue;
 import java.util.Optional;
 
 /** Wrong code for a mutant: judges a key's deadline by a stamp that is newer than its row. */

@@ -10,6 +10,8 @@ import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.engine.memory.MemoryStore;
 import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
+import dev.kvorum.kvnode.shard.machine.format.RowKind;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -33,7 +35,7 @@ public final class LineageModel implements ShardLineage {
     this(new MemoryStore()::open);
   }
 
-  LineageModel(LongFunction<Engine> newEngine) {
+  public LineageModel(LongFunction<Engine> newEngine) {
     this.newEngine = newEngine;
   }
 
@@ -48,7 +50,7 @@ public final class LineageModel implements ShardLineage {
   }
 
   /** Another machine over the same engine. */
-  KeyValueMachine restart(long shard) {
+  public KeyValueMachine restart(long shard) {
     var machine = new KeyValueMachine(engines.get(shard), this, Optional.empty());
     machines.put(shard, machine);
     return machine;

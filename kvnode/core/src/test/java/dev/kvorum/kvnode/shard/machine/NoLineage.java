@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.shard.machine;
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
 import java.util.Optional;
 
 /** For a node whose shards never split or merge. */

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

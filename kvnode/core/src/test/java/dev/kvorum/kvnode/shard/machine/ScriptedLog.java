@@ -13,6 +13,13 @@ import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.command.WriterId;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
+import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
+import dev.kvorum.kvnode.shard.machine.entry.ShardCommandCodec;
+import dev.kvorum.kvnode.shard.machine.entry.StepCodec;
+import dev.kvorum.kvnode.shard.machine.entry.TimeCommand;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.EngineKeys;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.nio.charset.StandardCharsets;
@@ -115,12 +122,12 @@ public final class ScriptedLog {
   }
 
   /** The leader's clock, from which the stamps are taken. */
-  ScriptedLog passMillis(long millis) {
+  public ScriptedLog passMillis(long millis) {
     nowMillis += millis;
     return this;
   }
 
-  long nowMillis() {
+  public long nowMillis() {
     return nowMillis;
   }
 
@@ -141,19 +148,19 @@ public final class ScriptedLog {
     return apply(machine, batch);
   }
 
-  Entry append(Command command) {
+  public Entry append(Command command) {
     return append(CommandCodec.encode(command));
   }
 
-  void beginTerm() {
+  public void beginTerm() {
     term++;
   }
 
-  Entry append(TimeCommand command) {
+  public Entry append(TimeCommand command) {
     return append(command.encode());
   }
 
-  Entry append(TransactionStep step) {
+  public Entry append(TransactionStep step) {
     return append(StepCodec.encode(step));
   }
 
@@ -180,14 +187,14 @@ public final class ScriptedLog {
     return ends(machine, List.of(append(CommandCodec.load(List.of(rows))))).getFirst();
   }
 
-  Entry append(byte[] data) {
+  public Entry append(byte[] data) {
     machine.stamp(data, nowMillis);
     var entry = new Entry(entries.size() + 1, term, EntryKind.COMMAND, data);
     entries.add(entry);
     return entry;
   }
 
-  Entry append(ShardCommand command) {
+  public Entry append(ShardCommand command) {
     byte[] data = ShardCommandCodec.encode(command);
     var entry = new Entry(entries.size() + 1, term, EntryKind.SHARD, data);
     entries.add(entry);
@@ -222,7 +229,7 @@ public final class ScriptedLog {
   }
 
   /** Applies the entries in the batches that the machine asks for. */
-  static List<WriteResult> ends(StateMachine machine, List<Entry> entries) {
+  public static List<WriteResult> ends(StateMachine machine, List<Entry> entries) {
     List<WriteResult> ends = new ArrayList<>();
     for (int from = 0; from < entries.size(); ) {
       List<Entry> left = entries.subList(from, entries.size());

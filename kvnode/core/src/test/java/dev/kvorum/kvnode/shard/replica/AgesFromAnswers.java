@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
 import java.lang.reflect.Field;
 import java.util.Deque;
 

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.shard.replica.ChangeWaiters.WaitResult;
 import java.nio.charset.StandardCharsets;

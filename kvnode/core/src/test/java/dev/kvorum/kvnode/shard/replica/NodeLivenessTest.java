@@ -2,12 +2,14 @@ package dev.kvorum.kvnode.shard.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kvorum.kvnode.clock.FakeClock;
 import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.peer.PeerResponseHandler;
 import dev.kvorum.kvnode.peer.Peers;
 import dev.kvorum.kvnode.peer.PendingRequest;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftOptions;
+import dev.kvorum.kvnode.shard.replica.event.EventLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

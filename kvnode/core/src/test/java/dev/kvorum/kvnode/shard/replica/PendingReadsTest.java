@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.shard.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.clock.FakeClock;
 import dev.kvorum.kvnode.raft.Effects;
 import dev.kvorum.kvnode.raft.InitialStates;
 import dev.kvorum.kvnode.raft.Membership;

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.clock.FakeClock;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineStore;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
@@ -28,6 +29,13 @@ import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
+import dev.kvorum.kvnode.shard.replica.background.BackgroundQueues;
+import dev.kvorum.kvnode.shard.replica.background.MovedBytes;
+import dev.kvorum.kvnode.shard.replica.context.ComparisonListener;
+import dev.kvorum.kvnode.shard.replica.context.NodePressure;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaOptions;
+import dev.kvorum.kvnode.shard.replica.event.EventLog;
 import dev.kvorum.kvnode.shard.route.LocalShard;
 import dev.kvorum.kvnode.shard.route.ReadLimit;
 import dev.kvorum.kvnode.sim.world.SimDisk;
@@ -71,7 +79,7 @@ public final class TestGroup implements AutoCloseable {
     public RaftReplica replica;
 
     /** Writes nothing to the log, as on a disk that has stalled. */
-    boolean holdsLog;
+    public boolean holdsLog;
 
     Member(long node, EngineUnderTest kind) {
       this.node = node;
@@ -195,12 +203,12 @@ public final class TestGroup implements AutoCloseable {
   public final ClusterMap map = new ClusterMap();
   public final ShardDescriptor shard;
   public final List<Member> members = new ArrayList<>();
-  final List<Message> sent = new ArrayList<>();
+  public final List<Message> sent = new ArrayList<>();
   public Predicate<Message> delivers = _ -> true;
   public boolean holdsBackground;
 
   /** Delays background copies, as on a node that copies a large shard. */
-  boolean holdsCopies;
+  public boolean holdsCopies;
 
   private final ShardLineage shardLineage;
   private final Deque<Message> underWay = new ArrayDeque<>();

@@ -3,7 +3,9 @@ package dev.kvorum.kvnode.shard.replica;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kvorum.kvnode.clock.FakeClock;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

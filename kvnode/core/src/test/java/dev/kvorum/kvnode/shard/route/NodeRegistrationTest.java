@@ -3,12 +3,12 @@ package dev.kvorum.kvnode.shard.route;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeBooted;
 import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.TestGroup;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -2,10 +2,10 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.KeyValue;
-import dev.kvorum.kvnode.shard.machine.EngineReader;
-import dev.kvorum.kvnode.shard.machine.RowKind;
-import dev.kvorum.kvnode.shard.machine.StepCodec;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
+import dev.kvorum.kvnode.shard.machine.entry.StepCodec;
+import dev.kvorum.kvnode.shard.machine.format.RowKind;
+import dev.kvorum.kvnode.shard.machine.read.EngineReader;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;

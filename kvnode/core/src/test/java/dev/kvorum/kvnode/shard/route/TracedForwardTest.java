@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.shard.route;
 
+import static dev.kvorum.kvnode.clock.FakeClock.MILLI;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.bytes;
-import static dev.kvorum.kvnode.shard.replica.FakeClock.MILLI;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -9,11 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
 import dev.kvorum.kvnode.peer.PeerResponse;
 import dev.kvorum.kvnode.peer.Reply;
-import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.query.Consistency;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import dev.kvorum.kvnode.shard.replica.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.Stage;
 import dev.kvorum.kvnode.shard.replica.TestGroup;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.sim.checkers;
 
-import dev.kvorum.kvnode.shard.machine.JournalPosition;
+import dev.kvorum.kvnode.shard.machine.register.JournalPosition;
 import dev.kvorum.kvnode.sim.RunTotals;
 import dev.kvorum.kvnode.sim.SimFailure;
 import java.util.ArrayList;

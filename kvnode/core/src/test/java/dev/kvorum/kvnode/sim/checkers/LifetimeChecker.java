@@ -6,7 +6,7 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Operation;
 import dev.kvorum.kvnode.meta.shards.PartitionKey;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
-import dev.kvorum.kvnode.shard.machine.TimeCommand;
+import dev.kvorum.kvnode.shard.machine.entry.TimeCommand;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.sim.SimContext;

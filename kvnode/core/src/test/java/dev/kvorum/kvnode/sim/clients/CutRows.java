@@ -7,7 +7,7 @@ import dev.kvorum.kvnode.backup.CutRequest;
 import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
-import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import dev.kvorum.kvnode.sim.SimFailure;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.backup.CutRefusedException;
 import dev.kvorum.kvnode.backup.CutReply;
 import dev.kvorum.kvnode.backup.LeaderlessPage;
 import dev.kvorum.kvnode.backup.RowChecksum;
-import dev.kvorum.kvnode.shard.machine.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.world.SimNode;

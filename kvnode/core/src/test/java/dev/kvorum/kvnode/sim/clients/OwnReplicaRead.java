@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.sim.clients;
 
 import dev.kvorum.kvnode.meta.shards.Placement;
-import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.query.Consistency;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.sim.SimContext;

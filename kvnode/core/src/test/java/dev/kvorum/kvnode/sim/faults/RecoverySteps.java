@@ -14,7 +14,7 @@ import dev.kvorum.kvnode.meta.nodes.NodeHealth;
 import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.node.NodeComponents;
-import dev.kvorum.kvnode.shard.machine.LockPage;
+import dev.kvorum.kvnode.shard.machine.read.LockPage;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.List;

@@ -13,7 +13,7 @@ final class AbsenceMutations {
   private AbsenceMutations() {}
 
   static Mutation keepsOldWrites() {
-    return Mutation.returns("health.AbsenceWatch", "dropsWritesOf", false);
+    return Mutation.returns("clock.AbsenceWatch", "dropsWritesOf", false);
   }
 
   static Mutation trustsAReturningPeer() {
@@ -26,14 +26,14 @@ final class AbsenceMutations {
 
   static Mutation countsNoSleep() {
     return new Mutation(
-        "health.AbsenceWatch",
+        "clock.AbsenceWatch",
         "missedSince",
         new Mutation.Change.Body(code -> code.lconst_0().lreturn()));
   }
 
   static Mutation keepsTheDateFromBeforeASleep() {
     return new Mutation(
-        "health.ClusterClock", "addSleeps", new Mutation.Change.Body(CodeBuilder::return_));
+        "clock.ClusterClock", "addSleeps", new Mutation.Change.Body(CodeBuilder::return_));
   }
 
   static Mutation servesForwardsAtOnce() {

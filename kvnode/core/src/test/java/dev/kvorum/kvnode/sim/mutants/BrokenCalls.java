@@ -72,7 +72,7 @@ final class BrokenCalls {
 
   /** Replaces the last argument, a monotonic time, by the date. */
   static void withWallClock(CodeBuilder code, InvokeInstruction call) {
-    ClassDesc clock = Mutation.type("shard.replica.Clock");
+    ClassDesc clock = Mutation.type("clock.Clock");
     Mutation.field(code.pop2().aload(0), "control.OperationCoordinator", "clock", clock);
     code.invokeinterface(clock, "wallMillis", MethodTypeDesc.of(CD_long));
     code.loadConstant(EventQueue.MILLI).lmul().with(call);
@@ -80,7 +80,7 @@ final class BrokenCalls {
 
   static void withLateStamp(CodeBuilder code, InvokeInstruction call) {
     ClassDesc machine = Mutation.type("shard.machine.StateMachine");
-    Mutation.field(code.aload(0), "shard.machine.EngineReader", "machine", machine);
+    Mutation.field(code.aload(0), "shard.machine.read.EngineReader", "machine", machine);
     code.invokestatic(
         Mutation.type("shard.machine.LateStamp"),
         "get",
@@ -99,7 +99,8 @@ final class BrokenCalls {
   static void copyInAnyEpoch(CodeBuilder code, InvokeInstruction call) {
     ClassDesc optional = ClassDesc.of("java.util.Optional");
     ClassDesc command = call.typeSymbol().returnType();
-    Mutation.field(code.with(call).aload(0), "shard.machine.RegisterMachine", "state", optional);
+    Mutation.field(
+        code.with(call).aload(0), "shard.machine.register.RegisterMachine", "state", optional);
     code.invokestatic(
         Mutation.type("sim.mutants.BrokenCode"),
         "copyInAnyEpoch",

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.sim.mutants;
 
 import dev.kvorum.kvnode.access.Tenant;
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.log.DiskFile;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -11,14 +12,13 @@ import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import dev.kvorum.kvnode.raft.Effects;
 import dev.kvorum.kvnode.raft.HardState;
 import dev.kvorum.kvnode.shard.leaderless.LeaderlessStore;
-import dev.kvorum.kvnode.shard.machine.Consistency;
-import dev.kvorum.kvnode.shard.machine.Counters;
-import dev.kvorum.kvnode.shard.machine.RegisterCommand;
-import dev.kvorum.kvnode.shard.machine.RowKind;
-import dev.kvorum.kvnode.shard.machine.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.ShardState;
+import dev.kvorum.kvnode.shard.machine.format.Counters;
+import dev.kvorum.kvnode.shard.machine.format.RowKind;
+import dev.kvorum.kvnode.shard.machine.query.Consistency;
+import dev.kvorum.kvnode.shard.machine.query.ScanRequest;
+import dev.kvorum.kvnode.shard.machine.register.RegisterCommand;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import java.io.IOException;
 import java.nio.ByteBuffer;

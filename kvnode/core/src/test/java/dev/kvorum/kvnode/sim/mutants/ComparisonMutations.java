@@ -30,7 +30,7 @@ public final class ComparisonMutations {
     return Mutation.replaces(
         "compare.ComparedPage",
         "scan",
-        "shard.machine.RowKind.belongsTo",
+        "shard.machine.format.RowKind.belongsTo",
         (code, _) -> code.pop2().iconst_1());
   }
 

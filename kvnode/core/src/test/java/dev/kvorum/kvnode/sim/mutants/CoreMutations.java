@@ -95,7 +95,7 @@ final class CoreMutations {
     return Mutation.replaces(
         "shard.replica.Proposals",
         "stamp",
-        "shard.machine.StampClock.next",
+        "shard.machine.time.StampClock.next",
         (code, _) -> code.pop2().dup2_x1().pop2().pop());
   }
 
@@ -111,7 +111,7 @@ final class CoreMutations {
     return Mutation.replaces(
         "shard.machine.KeyValueMachine",
         "configure",
-        "shard.machine.Counters.atLeast",
+        "shard.machine.format.Counters.atLeast",
         (code, _) -> code.pop2());
   }
 
@@ -123,7 +123,7 @@ final class CoreMutations {
           "shard.machine.ShardState.serves",
           "servesThoughFrozen"),
       Mutation.redirects(
-          "shard.machine.EngineReader",
+          "shard.machine.read.EngineReader",
           "find",
           "shard.machine.ShardState.serves",
           "servesThoughFrozen")
@@ -140,7 +140,7 @@ final class CoreMutations {
 
   static Mutation readsWhatMovedAway() {
     return Mutation.skips(
-        "shard.machine.EngineReader",
+        "shard.machine.read.EngineReader",
         "find",
         "shard.machine.ShardState.serves",
         CodeBuilder::iconst_1);
@@ -150,7 +150,7 @@ final class CoreMutations {
     return Mutation.replaces(
         "shard.machine.ChildOrigin",
         "copy",
-        "shard.machine.EngineKeys.forEach",
+        "shard.machine.format.EngineKeys.forEach",
         (code, _) -> code.pop2().pop());
   }
 
@@ -158,7 +158,7 @@ final class CoreMutations {
     return Mutation.redirects(
         "shard.machine.KeyValueMachine",
         "takeOver",
-        "shard.machine.Counters.absorbing",
+        "shard.machine.format.Counters.absorbing",
         "withOwnVersion");
   }
 
@@ -166,15 +166,15 @@ final class CoreMutations {
     return Mutation.redirects(
         "shard.machine.ChildOrigin",
         "firstBatch",
-        "shard.machine.Counters.encode",
+        "shard.machine.format.Counters.encode",
         "withoutVersion");
   }
 
   static Mutation carriesACopyAcrossEpochs() {
     return Mutation.replaces(
-        "shard.machine.RegisterMachine",
+        "shard.machine.register.RegisterMachine",
         "apply",
-        "shard.machine.RegisterCommand.decode",
+        "shard.machine.register.RegisterCommand.decode",
         BrokenCalls::copyInAnyEpoch);
   }
 
@@ -182,7 +182,7 @@ final class CoreMutations {
     return Mutation.replaces(
         "shard.machine.DedupeTable",
         "reload",
-        "shard.machine.EngineKeys.forEach",
+        "shard.machine.format.EngineKeys.forEach",
         (code, _) -> code.pop2().pop());
   }
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 final class HistoryMutations {
   private static final String BROKEN = "shard.machine.BrokenHistory";
   private static final String PART = "shard.machine.HistoryPart";
-  private static final String ROWS = "shard.machine.IncrementRows";
+  private static final String ROWS = "shard.machine.read.IncrementRows";
 
   private HistoryMutations() {}
 
@@ -36,9 +36,9 @@ final class HistoryMutations {
   /** The reader leaves out a row that is null. */
   static Mutation skipsExpiredKeys() {
     return Mutation.replaces(
-        "shard.machine.ShardView",
+        "shard.machine.read.ShardView",
         "rowIn",
-        "shard.machine.BackupRow.deletion",
+        "shard.machine.format.BackupRow.deletion",
         (code, call) ->
             code.aload(4)
                 .invokestatic(

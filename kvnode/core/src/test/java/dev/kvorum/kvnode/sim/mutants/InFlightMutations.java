@@ -39,7 +39,7 @@ final class InFlightMutations {
     String shard = "shard.route.LocalShard";
     var proven = Mutation.type(shard + "$ReadPermission$Proven");
     var replica = Mutation.type("shard.replica.RaftReplica");
-    var clock = Mutation.type("shard.replica.Clock");
+    var clock = Mutation.type("clock.Clock");
     return Mutation.replaces(
         shard,
         "readGroup",

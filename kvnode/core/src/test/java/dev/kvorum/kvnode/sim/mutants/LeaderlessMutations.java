@@ -38,7 +38,7 @@ final class LeaderlessMutations {
                             CD_boolean,
                             Mutation.type("shard.leaderless.ReplicaValues"),
                             CD_int,
-                            Mutation.type("shard.machine.RegisterValue")))
+                            Mutation.type("shard.machine.register.RegisterValue")))
                     .ireturn()));
   }
 

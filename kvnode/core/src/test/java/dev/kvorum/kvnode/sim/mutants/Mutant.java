@@ -51,7 +51,8 @@ public enum Mutant {
   DROPS_THE_DEDUPE_TABLE_AT_A_SNAPSHOT(CoreMutations.dropsTheDedupeTableAtASnapshot()),
 
   /** A chunk of one snapshot continues another one (safety rule 14). */
-  RESUMES_ANOTHER_SNAPSHOT(Mutation.returns("shard.replica.SnapshotReceiver", "isOf", true)),
+  RESUMES_ANOTHER_SNAPSHOT(
+      Mutation.returns("shard.replica.snapshot.SnapshotReceiver", "isOf", true)),
 
   /** Everything after the first invalid record counts as a torn tail (safety rule 9). */
   TRUNCATES_AT_A_DAMAGED_MIDDLE(LogMutations.truncatesAtADamagedMiddle()),
@@ -200,14 +201,14 @@ public enum Mutant {
   ADMITS_A_CLONE(DiskCopyMutations.admitsAClone()),
 
   /** Replicas that contradict each other keep serving (safety rule 3b). */
-  GOES_ON_AFTER_A_FORK(Mutation.returns("shard.replica.Contradictions", "stops", false)),
+  GOES_ON_AFTER_A_FORK(Mutation.returns("shard.replica.context.Contradictions", "stops", false)),
 
   /** Entries with the same index and term count as equal, whatever they hold (safety rule 3b). */
   COMPARES_ONLY_TERMS(DiskCopyMutations.comparesOnlyTerms()),
 
   /** A leaderless replica enters an epoch though it lacks forgotten deletions (safety rule 3b). */
   ENTERS_WITHOUT_DELETIONS(
-      Mutation.returns("shard.machine.RegisterMachine", "hasMissedDeletions", false)),
+      Mutation.returns("shard.machine.register.RegisterMachine", "hasMissedDeletions", false)),
 
   /** A write without an idempotency key is sent again though it may have been applied. */
   RETRIES_AN_UNKNOWN_WRITE(Mutation.returns("shard.route.WriteRequest", "isIdempotent", true)),
@@ -289,7 +290,8 @@ public enum Mutant {
   REFUSES_THE_FUTURE(LEADERLESS, LeaderlessMutations.refusesTheFuture()),
 
   /** Answers of two epochs count together (rule L6). */
-  COUNTS_OLD_EPOCHS(LEADERLESS, Mutation.returns("shard.machine.RegisterReader", "isIn", true)),
+  COUNTS_OLD_EPOCHS(
+      LEADERLESS, Mutation.returns("shard.machine.register.RegisterReader", "isIn", true)),
 
   /** A leaderless replica is deleted though only it may have some writes (rule L8). */
   DELETES_WHO_LEAVES_AT_ONCE(
@@ -299,7 +301,8 @@ public enum Mutant {
   PURGES_AFTER_A_MAJORITY(LEADERLESS, LeaderlessMutations.purgesAfterAMajority()),
 
   /** A write is taken though its deletion may be forgotten by now (rule L10). */
-  TAKES_LATE_WRITES(LEADERLESS, Mutation.returns("shard.machine.RegisterMachine", "isLate", false)),
+  TAKES_LATE_WRITES(
+      LEADERLESS, Mutation.returns("shard.machine.register.RegisterMachine", "isLate", false)),
 
   /** A leaderless replica answers before it has applied its log again (rule L12). */
   ANSWERS_BEFORE_REPLAY(

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 final class RepairMutations {
   private static final String REBUILT = "shard.hosting.RebuiltEngine";
 
-  private static final String SURVIVOR_ROWS = "shard.machine.SurvivorRows";
+  private static final String SURVIVOR_ROWS = "shard.machine.read.SurvivorRows";
 
   private RepairMutations() {}
 
@@ -61,7 +61,7 @@ final class RepairMutations {
   static Mutation sendsOnlyAsLeader() {
     ClassDesc none = ClassDesc.of("java.util.OptionalLong");
     return Mutation.skips(
-        "shard.replica.OutgoingSnapshots",
+        "shard.replica.snapshot.OutgoingSnapshots",
         "maySend",
         "meta.map.ClusterMap.nodeOf",
         code -> code.invokestatic(none, "empty", MethodTypeDesc.of(none)));
@@ -96,17 +96,20 @@ final class RepairMutations {
     return Mutation.replaces(
         SURVIVOR_ROWS,
         "withNewVersion",
-        "shard.machine.StoredValue.withVersion",
+        "shard.machine.format.StoredValue.withVersion",
         (code, _) -> code.pop2());
   }
 
   static Mutation dropsTheDecisionsOfASurvivor() {
     return Mutation.redirects(
-        SURVIVOR_ROWS, "keysToRead", "shard.machine.RowKind.keysOf", "withoutDecisions");
+        SURVIVOR_ROWS, "keysToRead", "shard.machine.format.RowKind.keysOf", "withoutDecisions");
   }
 
   static Mutation dropsTheRecordsOfASurvivor() {
     return Mutation.redirects(
-        SURVIVOR_ROWS, "keysToRead", "shard.machine.RowKind.keysOf", "withoutIdempotencyKeys");
+        SURVIVOR_ROWS,
+        "keysToRead",
+        "shard.machine.format.RowKind.keysOf",
+        "withoutIdempotencyKeys");
   }
 }

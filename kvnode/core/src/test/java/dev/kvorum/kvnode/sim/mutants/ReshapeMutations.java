@@ -38,7 +38,7 @@ final class ReshapeMutations {
       Mutation.skips(
           "shard.machine.ShardState",
           "after",
-          "shard.machine.ShardCommand.epoch",
+          "shard.machine.entry.ShardCommand.epoch",
           code -> code.loadConstant(Long.MAX_VALUE))
     };
   }

@@ -24,7 +24,7 @@ final class SharingMutations {
   }
 
   static Mutation noReserveOfRecords() {
-    return Mutation.returns("shard.replica.NodePressure", "isShortOfRecords", false);
+    return Mutation.returns("shard.replica.context.NodePressure", "isShortOfRecords", false);
   }
 
   static Mutation staysInLine() {

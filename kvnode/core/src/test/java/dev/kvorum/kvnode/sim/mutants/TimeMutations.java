@@ -25,7 +25,7 @@ final class TimeMutations {
 
   static Mutation readsTheStampAfterTheEngine() {
     return Mutation.replaces(
-        "shard.machine.EngineReader", "find", "engine.Engine.get", BrokenCalls::withLateStamp);
+        "shard.machine.read.EngineReader", "find", "engine.Engine.get", BrokenCalls::withLateStamp);
   }
 
   static Mutation countsLeaderlessTime() {
@@ -46,23 +46,23 @@ final class TimeMutations {
 
   static Mutation countsAJump() {
     return Mutation.skips(
-        "shard.machine.TimeGap",
+        "shard.machine.time.TimeGap",
         "measured",
-        "shard.machine.DateJumps.forwardSince",
+        "shard.machine.time.DateJumps.forwardSince",
         CodeBuilder::lconst_0);
   }
 
   static Mutation ignoresOutages() {
     return Mutation.skips(
-        "shard.machine.TimeGap",
+        "shard.machine.time.TimeGap",
         "measured",
-        "shard.machine.TimeGap.stampAt",
+        "shard.machine.time.TimeGap.stampAt",
         CodeBuilder::lconst_0);
   }
 
   static Mutation forgetsStepsBack() {
     return new Mutation(
-        "shard.machine.TimeState",
+        "shard.machine.time.TimeState",
         "keepingHistory",
         new Mutation.Change.Body(code -> code.aload(0).areturn()));
   }
@@ -80,9 +80,9 @@ final class TimeMutations {
 
   static Mutation skipsShiftedDeadlines() {
     return Mutation.skips(
-        "shard.machine.IncrementRows",
+        "shard.machine.read.IncrementRows",
         "after",
-        "shard.machine.TimeState.shiftedVersion",
+        "shard.machine.time.TimeState.shiftedVersion",
         CodeBuilder::lconst_0);
   }
 

@@ -95,7 +95,7 @@ final class TransactionMutations {
 
   static Mutation cutsWithoutDecidedLocks() {
     return Mutation.skips(
-        "shard.machine.CommittedView", "of", TICKETS + ".commits", CodeBuilder::iconst_0);
+        "shard.machine.read.CommittedView", "of", TICKETS + ".commits", CodeBuilder::iconst_0);
   }
 
   static Mutation routesByName() {

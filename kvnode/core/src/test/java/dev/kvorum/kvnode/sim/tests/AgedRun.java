@@ -3,9 +3,9 @@ package dev.kvorum.kvnode.sim.tests;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 
-import dev.kvorum.kvnode.health.ClusterClock;
+import dev.kvorum.kvnode.clock.ClusterClock;
 import dev.kvorum.kvnode.log.FeatureLevel;
-import dev.kvorum.kvnode.shard.machine.TimeCommand;
+import dev.kvorum.kvnode.shard.machine.entry.TimeCommand;
 import dev.kvorum.kvnode.sim.Feature;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.SimContext;

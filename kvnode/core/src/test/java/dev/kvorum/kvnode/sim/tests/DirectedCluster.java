@@ -30,7 +30,7 @@ import dev.kvorum.kvnode.shard.replica.PendingRead;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReadResult;
-import dev.kvorum.kvnode.shard.replica.ReplicaContext;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.RouteTestAccess;
 import dev.kvorum.kvnode.sim.RunTotals;

@@ -18,7 +18,7 @@ import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
-import dev.kvorum.kvnode.shard.replica.ReplicaContext;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
 import dev.kvorum.kvnode.shard.route.RouteTestAccess;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.SimFailure;

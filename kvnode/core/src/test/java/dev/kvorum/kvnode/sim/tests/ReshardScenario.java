@@ -11,7 +11,7 @@ import dev.kvorum.kvnode.meta.shards.PartitionKey;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import dev.kvorum.kvnode.shard.replica.ReplicaContext;
+import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.ArrayList;

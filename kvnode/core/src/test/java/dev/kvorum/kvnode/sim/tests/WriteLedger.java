@@ -2,9 +2,9 @@ package dev.kvorum.kvnode.sim.tests;
 
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.shards.PartitionKey;
-import dev.kvorum.kvnode.shard.machine.RegisterReader;
-import dev.kvorum.kvnode.shard.machine.RegisterValue;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
+import dev.kvorum.kvnode.shard.machine.register.RegisterReader;
+import dev.kvorum.kvnode.shard.machine.register.RegisterValue;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.sim.clients.SimClient;
 import dev.kvorum.kvnode.sim.world.SimNode;

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.sim.world;
 
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 
-import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
+import dev.kvorum.kvnode.shard.replica.background.BackgroundQueues;
 import dev.kvorum.kvnode.sim.Feature;
 import dev.kvorum.kvnode.sim.Scenario;
 import java.util.SplittableRandom;

@@ -2,9 +2,9 @@ package dev.kvorum.kvnode.sim.world;
 
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.fair.FairPool;
 import dev.kvorum.kvnode.fair.Requester;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.sim.RunTotals;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;

@@ -10,7 +10,7 @@ import dev.kvorum.kvnode.engine.NewKeysEngine;
 import dev.kvorum.kvnode.engine.disk.Directories;
 import dev.kvorum.kvnode.engine.gaps.GapSkippingEngine;
 import dev.kvorum.kvnode.node.EngineStores;
-import dev.kvorum.kvnode.shard.machine.RowKind;
+import dev.kvorum.kvnode.shard.machine.format.RowKind;
 import dev.kvorum.kvnode.sim.Scenario;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.sim.world;
 import dev.kvorum.kvnode.heap.HeapAccount;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.heap.HeapShare;
-import dev.kvorum.kvnode.shard.machine.JournalMemory;
+import dev.kvorum.kvnode.shard.machine.register.JournalMemory;
 
 /** The heap of a simulated machine: each start has a new budget. */
 public final class SimHeap {

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.sim.world;
 
 import dev.kvorum.kvnode.identity.DiskMembership;
 import dev.kvorum.kvnode.node.Termination;
-import dev.kvorum.kvnode.shard.replica.BackgroundQueues;
+import dev.kvorum.kvnode.shard.replica.background.BackgroundQueues;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.faults.Fault;

@@ -14,6 +14,9 @@
  * valid once that index is on the disk. A start drops families that have pairs but no index and, of
  * two with an index, the older one, so a crash leaves the old state or the new.
  *
+ * <p>Stored data of earlier releases: {@code IndexMigration} compacts files with large indexes, and
+ * {@code DisabledLog} deletes RocksDB's old logs.
+ *
  * <p>Threads: any thread reads. Closing a native object while a thread reads from it would crash
  * the process, so each user holds a reference ({@code ReferenceCount}) and the last one closes the
  * object.

@@ -11,7 +11,7 @@ import dev.kvorum.kvnode.meta.Operation.Reshard;
 import dev.kvorum.kvnode.meta.balance.ReshardForecast;
 import dev.kvorum.kvnode.meta.shards.Placement;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
-import dev.kvorum.kvnode.shard.replica.CopyProgress.Kind;
+import dev.kvorum.kvnode.shard.replica.background.CopyProgress.Kind;
 import java.util.Optional;
 import java.util.function.Predicate;
 

@@ -6,7 +6,7 @@ import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.overview.OverviewRounds;
-import dev.kvorum.kvnode.shard.machine.TimeCommand;
+import dev.kvorum.kvnode.shard.machine.entry.TimeCommand;
 import java.util.List;
 import java.util.stream.Stream;
 

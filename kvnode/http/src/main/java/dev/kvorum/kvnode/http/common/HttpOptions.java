@@ -2,8 +2,8 @@ package dev.kvorum.kvnode.http.common;
 
 import dev.kvorum.kvnode.access.AllowedSites;
 import dev.kvorum.kvnode.admission.Sharing;
+import dev.kvorum.kvnode.clock.TimeAway;
 import dev.kvorum.kvnode.heap.HeapBudget;
-import dev.kvorum.kvnode.shard.replica.TimeAway;
 
 /**
  * The addresses of the listeners, their limits and their protection.

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.http.common;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.meta.map.ClusterMap;
-import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.EventLog;
+import dev.kvorum.kvnode.shard.replica.event.EventLog;
 import dev.kvorum.kvnode.tracing.SpanExport;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

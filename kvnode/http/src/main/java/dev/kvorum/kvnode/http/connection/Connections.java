@@ -1,12 +1,12 @@
 package dev.kvorum.kvnode.http.connection;
 
 import dev.kvorum.kvnode.admission.ConnectionMemory;
+import dev.kvorum.kvnode.clock.Clock;
+import dev.kvorum.kvnode.clock.TimeAway;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.RefusedRequests;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
-import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.TimeAway;
 import dev.kvorum.kvnode.shard.route.CarrierThreads;
 import dev.kvorum.kvnode.system.ShortageWarning;
 import io.helidon.common.buffers.BufferData;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.http.connection;
 
-import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.clock.Clock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 

@@ -1,7 +1,7 @@
 package dev.kvorum.kvnode.http.connection;
 
 import dev.kvorum.kvnode.access.Tenant;
-import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.clock.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -5,7 +5,7 @@ import dev.kvorum.kvnode.http.common.CacheControl;
 import dev.kvorum.kvnode.http.common.Etag;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.ProblemType;
-import dev.kvorum.kvnode.shard.machine.WatchedChanges;
+import dev.kvorum.kvnode.shard.machine.query.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.text.JsonLines;
 import dev.kvorum.kvnode.watch.ListCursor;

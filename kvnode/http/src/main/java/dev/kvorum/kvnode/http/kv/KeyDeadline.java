@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.http.kv;
 
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.log.FeatureLevel;
-import dev.kvorum.kvnode.shard.machine.StoredValue;
+import dev.kvorum.kvnode.shard.machine.format.StoredValue;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import io.helidon.http.Header;
 import io.helidon.http.HeaderName;

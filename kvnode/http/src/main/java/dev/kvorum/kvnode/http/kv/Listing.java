@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.http.kv;
 
-import dev.kvorum.kvnode.shard.machine.Projection;
+import dev.kvorum.kvnode.shard.machine.query.Projection;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 

@@ -2,7 +2,7 @@ package dev.kvorum.kvnode.http.kv;
 
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.QueryParameters;
-import dev.kvorum.kvnode.shard.machine.Consistency;
+import dev.kvorum.kvnode.shard.machine.query.Consistency;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import java.time.Duration;
 import java.util.Optional;

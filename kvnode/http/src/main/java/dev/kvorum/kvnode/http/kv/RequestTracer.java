@@ -1,12 +1,12 @@
 package dev.kvorum.kvnode.http.kv;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.http.auth.Caller;
 import dev.kvorum.kvnode.http.auth.Gate;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.common.ThrownResponses;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.replica.Stage;
 import dev.kvorum.kvnode.shard.route.RequestTrace;
 import dev.kvorum.kvnode.tracing.SpanExport;

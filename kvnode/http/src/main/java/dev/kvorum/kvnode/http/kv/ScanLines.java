@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.http.kv;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.io.SerializedString;
 import dev.kvorum.kvnode.http.common.Etag;
-import dev.kvorum.kvnode.shard.machine.Projection;
+import dev.kvorum.kvnode.shard.machine.query.Projection;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.text.JsonLines;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.HttpTracing;
 import dev.kvorum.kvnode.http.metrics.Metrics;
 import dev.kvorum.kvnode.meta.shards.PartitionKey;
-import dev.kvorum.kvnode.shard.replica.EventLog;
+import dev.kvorum.kvnode.shard.replica.event.EventLog;
 import dev.kvorum.kvnode.shard.route.RequestTrace;
 import io.helidon.webserver.http.ServerRequest;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,6 +1,6 @@
 package dev.kvorum.kvnode.http.metrics;
 
-import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.clock.Clock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.http.common.Labels;
-import dev.kvorum.kvnode.shard.replica.RecentEvents;
+import dev.kvorum.kvnode.shard.replica.event.RecentEvents;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -81,7 +81,9 @@ record NodeOverview(
       long lockMillis,
       long lockHome) {}
 
-  /** As {@link dev.kvorum.kvnode.shard.replica.RecentEvents.Event}, without this node's clock. */
+  /**
+   * As {@link dev.kvorum.kvnode.shard.replica.event.RecentEvents.Event}, without this node's clock.
+   */
   record Event(long number, long ageMillis, String kind, String fields) {}
 
   byte[] encode() {

@@ -6,7 +6,7 @@ import dev.kvorum.kvnode.http.overview.Warning.Step;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.overview.Deployment;
-import dev.kvorum.kvnode.shard.replica.CopyProgress.Kind;
+import dev.kvorum.kvnode.shard.replica.background.CopyProgress.Kind;
 import dev.kvorum.kvnode.text.SizeText;
 import java.util.List;
 import java.util.Optional;

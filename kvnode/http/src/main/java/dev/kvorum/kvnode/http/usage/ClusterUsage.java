@@ -2,12 +2,12 @@ package dev.kvorum.kvnode.http.usage;
 
 import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.admin.TopInfo;
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.http.common.Json;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.overview.OverviewRequest;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.kvorum.kvnode.http.usage;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.http.common.Json;
-import dev.kvorum.kvnode.shard.replica.Clock;
 import dev.kvorum.kvnode.system.OptionalThreads;
 import dev.kvorum.kvnode.system.RestartingTask;
 import java.io.ByteArrayOutputStream;

@@ -3,7 +3,7 @@ package dev.kvorum.kvnode.http.connection;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.access.Tenant;
-import dev.kvorum.kvnode.shard.replica.Clock;
+import dev.kvorum.kvnode.clock.Clock;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,13 +1,13 @@
 package dev.kvorum.kvnode.http.overview;
 
+import dev.kvorum.kvnode.clock.Clock;
+import dev.kvorum.kvnode.clock.FakeClock;
 import dev.kvorum.kvnode.health.TimeStatus;
 import dev.kvorum.kvnode.overview.Deployment;
 import dev.kvorum.kvnode.overview.OverviewRequest;
 import dev.kvorum.kvnode.overview.OverviewSource;
 import dev.kvorum.kvnode.peer.RefusedCopy;
-import dev.kvorum.kvnode.shard.replica.Clock;
-import dev.kvorum.kvnode.shard.replica.FakeClock;
-import dev.kvorum.kvnode.shard.replica.RecentEvents;
+import dev.kvorum.kvnode.shard.replica.event.RecentEvents;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

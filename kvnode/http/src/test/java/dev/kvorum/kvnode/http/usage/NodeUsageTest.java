@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.kvorum.client.admin.TopInfo;
 import dev.kvorum.client.admin.TopInfo.Counts;
 import dev.kvorum.kvnode.access.Tenant;
-import dev.kvorum.kvnode.shard.replica.FakeClock;
+import dev.kvorum.kvnode.clock.FakeClock;
 import dev.kvorum.kvnode.text.Base64Text;
 import java.util.HashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.access.RateLimits;
 import dev.kvorum.kvnode.admission.Allowance;
-import dev.kvorum.kvnode.shard.replica.FakeClock;
+import dev.kvorum.kvnode.clock.FakeClock;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;

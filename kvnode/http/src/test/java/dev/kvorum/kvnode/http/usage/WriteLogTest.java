@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.kvnode.clock.FakeClock;
 import dev.kvorum.kvnode.http.common.Json;
-import dev.kvorum.kvnode.shard.replica.FakeClock;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

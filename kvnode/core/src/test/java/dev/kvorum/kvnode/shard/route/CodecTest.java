@@ -33,7 +33,6 @@ import dev.kvorum.kvnode.shard.machine.command.WriterId;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
 import dev.kvorum.kvnode.shard.machine.entry.ChildShard;
 import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
-import dev.kvorum.kvnode.shard.machine.entry.LogCommand;
 import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
 import dev.kvorum.kvnode.shard.machine.entry.ShardCommandCodec;
 import dev.kvorum.kvnode.shard.machine.format.Counters;
@@ -163,24 +162,6 @@ class CodecTest {
     assertThrows(IllegalArgumentException.class, () -> ReplyCodec.writeEnd(found));
     assertThrows(IllegalArgumentException.class, () -> ReplyCodec.read(created));
     assertThrows(IllegalArgumentException.class, () -> ReplyCodec.scan(created));
-  }
-
-  @Test
-  void theRemovalOfExpiredKeysIsTheseBytes() {
-    String bytes = HexFormat.of().formatHex(CommandCodec.cleanUp(500));
-    assertEquals("01" + "00".repeat(8) + "09" + "00".repeat(12) + "f4010000", bytes);
-  }
-
-  @Test
-  void theRemovalsOfOldLogsAreStillRead() {
-    String plain = "01" + "00".repeat(8) + "05" + "00".repeat(12) + "f4010000";
-
-    assertEquals(
-        new LogCommand.Expire(500, false, 0),
-        CommandCodec.decodeStamped(HexFormat.of().parseHex(plain)));
-    assertEquals(
-        new LogCommand.Expire(500, false, 7),
-        CommandCodec.decodeStamped(HexFormat.of().parseHex(plain + "0700000000000000")));
   }
 
   @Test

@@ -6,9 +6,13 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 import dev.kvorum.kvnode.clock.ClusterClock;
 import dev.kvorum.kvnode.compare.ComparisonOptions;
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.WalOptions;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.FormedCluster;
 import dev.kvorum.kvnode.meta.balance.BalancerLimits;
 import dev.kvorum.kvnode.meta.map.BootstrapRecord;
+import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.node.NodeComponents;
 import dev.kvorum.kvnode.raft.RaftOptions;
 import dev.kvorum.kvnode.raft.RaftVariants;
@@ -254,14 +258,14 @@ public record Scenario(
         Duration.ofSeconds(3));
   }
 
-  public NodeComponents.Options nodeOptions(RepairPolicy repairs) {
+  public NodeComponents.Options nodeOptions(RepairPolicy repairs, Set<Integer> upgradeWithout) {
     return new NodeComponents.Options(
         wal.sync(),
         RAFT,
         limits,
         balancerLimits(),
         finishUpgradeAfter(),
-        Set.of(),
+        upgradeWithout,
         sweepInterval(),
         outageLimit(),
         comparisons(),
@@ -293,6 +297,15 @@ public record Scenario(
    */
   private Duration outageLimit() {
     return isDirected() || skipsTime() ? ClusterClock.DEFAULT_OUTAGE_LIMIT : Duration.ofMinutes(1);
+  }
+
+  /** A quarter of the upgrades begin below the floor of feature levels. */
+  public ClusterState firstState(BootstrapRecord record) {
+    ClusterState first = ClusterMap.initialState(record);
+    SplittableRandom random = random("first level");
+    return has(Feature.UPGRADE) && random.nextInt(4) == 0
+        ? FormedCluster.atLevel(first, random.nextInt(FeatureLevel.FIRST, FeatureLevel.OLDEST))
+        : first;
   }
 
   /** Half of the upgrades stay open for a while, so that nodes can go back. */

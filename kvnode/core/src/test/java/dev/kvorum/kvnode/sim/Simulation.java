@@ -7,7 +7,6 @@ import dev.kvorum.chaos.history.Recorder;
 import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.map.BootstrapRecord;
-import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.sim.checkers.ChangeSequences;
 import dev.kvorum.kvnode.sim.checkers.ConvergenceChecker;
 import dev.kvorum.kvnode.sim.checkers.ReservationChecker;
@@ -93,7 +92,7 @@ public final class Simulation {
     }
     BootstrapRecord record =
         scenario.shape().formedBy(nodes, new UUID(world.nextLong(), world.nextLong()));
-    formed = ClusterMap.initialState(record);
+    formed = scenario.firstState(record);
     nemesis = new Nemesis(context, network, nodes, record, random("nemesis"));
     if (has(Feature.JOINING_NODE)) {
       var another = new SimNode(context, network, nodes.size(), world.split());
@@ -160,7 +159,7 @@ public final class Simulation {
 
   private void addAdministrators() {
     if (has(Feature.UPGRADE)) {
-      new RollingUpgrade(context, nodes, nemesis, random("upgrade")).begin();
+      new RollingUpgrade(context, nodes, nemesis, random("upgrade")).begin(formed);
     }
     new MetaClient(context, nodes, formed, random("meta")).begin();
     var administrator = new SimAdministrator(context, nodes, formed, random("administrator"));

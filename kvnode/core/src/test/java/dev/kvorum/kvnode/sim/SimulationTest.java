@@ -233,7 +233,11 @@ class SimulationTest {
   private static final Map<Scenario.Kind, List<String>> RARE_CHANGES =
       Map.of(
           Scenario.Kind.STEADY,
-          List.of("upgrades finished", "nodes that went back", "snapshot chunks sent ahead"),
+          List.of(
+              "upgrades finished",
+              "nodes that went back",
+              "clusters that began below the floor",
+              "snapshot chunks sent ahead"),
           Scenario.Kind.COMPARED,
           List.of("comparisons failed"),
           Scenario.Kind.AGED,

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.sim.clients;
 
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
@@ -113,8 +114,16 @@ public final class MetaClient {
             });
   }
 
-  /** Offers a command to a node's replica of meta, without effect if that one doesn't lead. */
+  /**
+   * Offers a command to a node's replica of meta, without effect if that one doesn't lead. Below
+   * the floor a node proposes only what its start needs.
+   */
   public static void propose(SimNode node, MetaCommand command) {
+    boolean isOfStart =
+        command instanceof MetaCommand.Form || command instanceof NodeCommand.NodeBooted;
+    if (!isOfStart && node.map().filter(map -> map.level() < FeatureLevel.OLDEST).isPresent()) {
+      return;
+    }
     long deadline = node.clock().nanos() + SimClient.DEADLINE_NANOS;
     var write =
         new PendingWrite(MetaJson.encode(command), PendingWrite.DiskSpace.FREED, deadline, _ -> {});

@@ -1,20 +1,41 @@
 package dev.kvorum.kvnode.sim.faults;
 
 import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 
-/**
- * Begins a run with the release before, and upgrades node by node. Some nodes go back in between.
- */
+/** Begins a run with an older release, and upgrades node by node. Some nodes go back in between. */
 public record RollingUpgrade(
     SimContext context, List<SimNode> nodes, Nemesis nemesis, SplittableRandom random) {
 
   /** To be called before the nodes start. */
-  public void begin() {
-    nodes.forEach(this::schedule);
+  public void begin(ClusterState first) {
+    if (first.level() == FeatureLevel.OLDEST) {
+      nodes.forEach(this::schedule);
+    } else {
+      context.totals().count("clusters that began below the floor");
+      first.nodes().forEach(member -> scheduleBelowFloor(nodes.get(member.ordinal()), first));
+    }
+  }
+
+  /**
+   * The cluster serves only after the last restart, so all come early. If nodes may be lost, their
+   * administrator confirms beforehand that any may be missing.
+   */
+  private void scheduleBelowFloor(SimNode node, ClusterState first) {
+    node.formWithOldRelease(first);
+    node.install(random.nextInt(first.level(), FeatureLevel.NEWEST));
+    if (context.scenario().mayLoseNodes()) {
+      node.upgradeWithout =
+          first.nodes().stream().map(NodeInfo::ordinal).collect(Collectors.toSet());
+    }
+    long moment = random.nextLong(context.scenario().nanos() / 4);
+    context.events().after(moment, () -> restart(node, FeatureLevel.NEWEST));
   }
 
   private void schedule(SimNode node) {

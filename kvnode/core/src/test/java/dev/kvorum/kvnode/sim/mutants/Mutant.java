@@ -220,6 +220,15 @@ public enum Mutant {
   /** A node sends commands that others don't know before the feature level is raised. */
   PROPOSES_ABOVE_THE_LEVEL(Mutation.returns("meta.map.ClusterMap", "allows", true)),
 
+  /** A cluster rises to the floor without a node that the user hasn't named (safety rule A34). */
+  RISES_WITHOUT_CONFIRMATION(Mutation.returnsEmpty("control.FloorRule", "missingNodes")),
+
+  /** A minority marks its disks with the floor once the user has confirmed (safety rule A34). */
+  RISES_WITH_A_MINORITY(Mutation.returns("control.FloorRule", "hasMajority", true)),
+
+  /** A cluster rises to the floor while a node of an older release answers (safety rule A34). */
+  RISES_BESIDE_AN_OLDER_NODE(Mutation.returnsEmpty("control.FloorRule", "olderNodes")),
+
   /** Each operation of an atomic batch is carried out if its own condition holds. */
   JUDGES_CONDITIONS_ONE_BY_ONE(
       Mutation.returns("shard.machine.TransactionProcessor", "isFailure", false)),

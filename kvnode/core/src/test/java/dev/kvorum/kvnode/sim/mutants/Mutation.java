@@ -12,6 +12,7 @@ import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -54,6 +55,16 @@ record Mutation(String owner, String method, Change change) {
   static Mutation returns(String owner, String method, boolean answer) {
     return new Mutation(
         owner, method, new Change.Body(code -> code.loadConstant(answer ? 1 : 0).ireturn()));
+  }
+
+  /** The method always returns an empty {@link Optional}. */
+  static Mutation returnsEmpty(String owner, String method) {
+    ClassDesc optional = ClassDesc.of(Optional.class.getName());
+    return new Mutation(
+        owner,
+        method,
+        new Change.Body(
+            code -> code.invokestatic(optional, "empty", MethodTypeDesc.of(optional)).areturn()));
   }
 
   /** Other code replaces a call in the method. */

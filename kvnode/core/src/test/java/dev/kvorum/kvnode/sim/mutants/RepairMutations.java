@@ -5,7 +5,6 @@ import java.lang.classfile.Opcode;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The changes by which mutants break the repair of damaged data. */
@@ -47,14 +46,9 @@ final class RepairMutations {
   }
 
   static Mutation[] balancesFirst() {
-    ClassDesc optional = ClassDesc.of(Optional.class.getName());
     return new Mutation[] {
       Mutation.returns("meta.balance.SpreadPlanner", "awaitsRepair", false),
-      new Mutation(
-          "meta.balance.BalancerContext",
-          "silentVoter",
-          new Mutation.Change.Body(
-              code -> code.invokestatic(optional, "empty", MethodTypeDesc.of(optional)).areturn()))
+      Mutation.returnsEmpty("meta.balance.BalancerContext", "silentVoter")
     };
   }
 

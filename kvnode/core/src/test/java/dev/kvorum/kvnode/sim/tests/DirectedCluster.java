@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.log.WalOptions;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.FormedCluster;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.MemberCommand;
@@ -82,6 +83,11 @@ public final class DirectedCluster implements AutoCloseable {
   }
 
   DirectedCluster(SimContext context) {
+    this(context, FeatureLevel.OLDEST);
+    nodes.forEach(this::boot);
+  }
+
+  private DirectedCluster(SimContext context, int level) {
     this.context = context;
     Scenario scenario = context.scenario();
     var random = new SplittableRandom(scenario.streams().seed());
@@ -91,8 +97,15 @@ public final class DirectedCluster implements AutoCloseable {
     }
     machines = random;
     record = scenario.shape().formedBy(nodes, new UUID(1, 2));
-    formed = ClusterMap.initialState(record);
-    nodes.forEach(this::boot);
+    formed = FormedCluster.atLevel(ClusterMap.initialState(record), level);
+  }
+
+  /** The disks of a cluster one level below the floor. No node runs yet. */
+  static DirectedCluster belowFloor(Scenario.Shape shape) {
+    var context = SimContext.of(Scenario.calm(shape, ROOMY, WAL), Trace.SILENT);
+    var cluster = new DirectedCluster(context, FeatureLevel.OLDEST - 1);
+    cluster.nodes.forEach(node -> node.formWithOldRelease(cluster.formed));
+    return cluster;
   }
 
   public static DirectedCluster ofThree(ReplicaContext.Limits limits) {

@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.identity.DiskMembership;
 import dev.kvorum.kvnode.log.DiskSpaceMonitor;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.NodeIdentityStore;
+import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.log.Wal;
 import dev.kvorum.kvnode.log.WalDamagedException;
 import dev.kvorum.kvnode.log.WalFailedException;
@@ -29,6 +30,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -68,6 +70,10 @@ public final class SimNode {
   public final InjectedLogDamage logDamage = new InjectedLogDamage();
   private final DurabilityChecker durabilityChecker = new DurabilityChecker();
   private final SimPeerPort peerPort = new SimPeerPort(this);
+
+  /** The setting {@code upgrade-without} of the next start. */
+  public Set<Integer> upgradeWithout = Set.of();
+
   private long id;
   private final List<Runnable> deathListeners = new ArrayList<>();
   private SimClock clock;
@@ -122,8 +128,21 @@ public final class SimNode {
     return level;
   }
 
+  /** Whether the node runs, and its disk lets the release with this feature level start. */
   public boolean mayGoBackTo(int old) {
     return process.filter(running -> running.membership.level() <= old).isPresent();
+  }
+
+  /**
+   * Leaves the disk as the release of the state's feature level has, when it formed the cluster.
+   */
+  public void formWithOldRelease(ClusterState first) {
+    try {
+      NodeIdentityStore home = NodeIdentityStore.open(disk, disk.machineBoot(), random::nextLong);
+      DiskMembership.of(disk, home, Optional.empty(), first.level()).join(first, SyncPolicy.ALWAYS);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** The next start runs a version that supports this feature level. */

@@ -6,10 +6,12 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import dev.kvorum.kvnode.control.JoinClient;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.identity.DiskMembership;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.NodeIdentity;
 import dev.kvorum.kvnode.log.RecoveredReplica;
 import dev.kvorum.kvnode.log.WalListener;
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.meta.shards.Placement;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
@@ -34,6 +36,7 @@ import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.LocalShards;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;
+import dev.kvorum.kvnode.sim.clients.MetaClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -57,6 +60,7 @@ final class SimProcess implements SimPlatform.Host {
 
   private static final long TICK_NANOS = 10 * MILLI;
   private static final long SPACE_NANOS = 200 * MILLI;
+  private static final long DIAL_NANOS = 200 * MILLI;
   private static final int LEASES_ONE_IN = 20;
 
   private final SimContext context;
@@ -108,9 +112,8 @@ final class SimProcess implements SimPlatform.Host {
     log =
         NodeWal.open(node.disk(), membership, context.scenario().wal(), WalListener.NONE, repairs);
     membership.cluster().filter(_ -> !isLogDamaged()).ifPresent(this::checkPromises);
-    core =
-        new NodeComponents(
-            self, platform, membership, log, context.scenario().nodeOptions(repairs));
+    NodeComponents.Options options = context.scenario().nodeOptions(repairs, node.upgradeWithout);
+    core = new NodeComponents(self, platform, membership, log, options);
   }
 
   /**
@@ -124,7 +127,24 @@ final class SimProcess implements SimPlatform.Host {
     }
     node.after(random.nextLong(TICK_NANOS), this::tick);
     node.after(random.nextLong(SPACE_NANOS), this::checkSpace);
+    dialAndFormBelowFloor();
     walTurn();
+  }
+
+  /**
+   * A real node dials without messages to send, and proposes the first state. Above the floor,
+   * messages open the connections and clients propose that state.
+   */
+  private void dialAndFormBelowFloor() {
+    if (core.context().map().isBelowFloor()) {
+      node.after(
+          DIAL_NANOS,
+          () -> {
+            node.network().connectToAll(node);
+            MetaClient.propose(node, new MetaCommand.Form(map().orElseThrow()));
+            dialAndFormBelowFloor();
+          });
+    }
   }
 
   /** A client's request, on a thread of its own. */
@@ -342,6 +362,10 @@ final class SimProcess implements SimPlatform.Host {
   public void add(RaftReplica replica) {
     SimFailure.check(
         !isLogDamaged(), "a node without its log has no replica (safety rule D3)", replica.id());
+    SimFailure.check(
+        membership.level() >= FeatureLevel.OLDEST,
+        "a disk is marked with the floor before a replica opens (safety rule A34)",
+        replica.id());
     replicaTurns.add(replica);
     watched.put(replica, replica.status());
     wake(replica);

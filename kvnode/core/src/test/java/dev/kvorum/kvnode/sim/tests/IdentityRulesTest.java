@@ -281,32 +281,6 @@ class IdentityRulesTest {
     }
   }
 
-  /**
-   * Otherwise others take the node for an old copy, as they have seen its starts with 0.1.0 in
-   * between.
-   */
-  @Test
-  void rule3_aSuspendedNodeThatRanWithAnOlderBuildMeanwhileIsNoOldCopy() throws IOException {
-    try (var cluster = DirectedCluster.ofThree(DirectedCluster.ROOMY)) {
-      SimNode node = cluster.node(1);
-      killSuspended(cluster, node);
-      List<String> marks = marks(node);
-      marks.forEach(node.disk()::delete); // 0.1.0 doesn't look at them
-      for (int i = 0; i < 3; i++) {
-        cluster.boot(node);
-        cluster.registerStart(node);
-        cluster.kill(node);
-      }
-      for (String mark : marks) {
-        node.disk().create(mark).close();
-      }
-      cluster.boot(node);
-      cluster.write(put("k", "v"));
-      cluster.untilConverged();
-      assertEquals(SimNode.State.UP, node.state());
-    }
-  }
-
   /** Three nodes that can be drained, as each shard has one replica. */
   private static DirectedCluster ofThreeWithOneCopy() {
     var shape = new Scenario.Shape(3, 1, 1, EngineKind.MEMORY);
@@ -320,13 +294,9 @@ class IdentityRulesTest {
     cluster.isolate(node);
     SimNode other = cluster.others(node).getFirst();
     node.peerPort().refusedAt(other, new PeerRefusal(PeerRefusal.Reason.OLD_BOOT, "a copy"));
-    cluster.until("its disk knows that it is suspended", () -> !marks(node).isEmpty());
+    cluster.until("its disk knows that it is suspended", () -> node.disk().list("").stream().anyMatch(name -> name.startsWith("suspended-")));
     cluster.kill(node);
     cluster.rejoin(node);
-  }
-
-  private static List<String> marks(SimNode node) {
-    return node.disk().list("").stream().filter(name -> name.startsWith("suspended-")).toList();
   }
 
   private static boolean votes(DirectedCluster cluster, SimNode node) {

@@ -55,7 +55,6 @@ class LeaderlessBackupRulesTest {
     assertInstanceOf(CutReply.Failed.class, page(carts));
   }
 
-  /** As {@code kv} 0.2.0, which could not read them. */
   @Test
   void aCallerThatDoesNotAskForLeaderlessKeyspacesGetsNone() {
     assertEquals(

@@ -4,6 +4,8 @@ import static dev.kvorum.kvnode.meta.KeyspaceCommandTest.create;
 import static dev.kvorum.kvnode.meta.RestoreCommandTest.begin;
 import static dev.kvorum.kvnode.meta.ScriptedCluster.AT;
 
+import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +39,28 @@ class ReplayLevelsTest {
     cluster.ignores(new KeyspaceCommand.Undrop(1, AT));
     useLevel(5);
     cluster.does(new KeyspaceCommand.Undrop(1, AT));
+  }
+
+  @Test
+  void aLeaderlessKeyspaceReplacesNoOtherUntilLevel3() {
+    useLevel(2);
+    var carts =
+        new KeyspaceCommand.Create(
+            "carts",
+            EngineKind.MEMORY,
+            create("carts", 1).shards(),
+            0,
+            0,
+            0,
+            AT,
+            KeyspaceMode.LEADERLESS,
+            HistoryKeeps.KEYS);
+    cluster.does(carts).reaches(2).does(new KeyspaceCommand.Drop(1, 168, AT));
+    cluster.does(new KeyspaceStep.Configure(1, List.of(2L))).reaches(2);
+    cluster.does(new KeyspaceStep.FreeName(1)).does(carts).reaches(3);
+    cluster.ignores(new RestoreCommand.Replace(1, 168, AT));
+    useLevel(3);
+    cluster.does(new RestoreCommand.Replace(1, 168, AT));
   }
 
   private void dropKeyspaces(int count) {

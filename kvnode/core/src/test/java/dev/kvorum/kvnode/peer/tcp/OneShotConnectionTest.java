@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.peer.LaneState;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.peer.PeerIdentity;
@@ -144,7 +145,8 @@ class OneShotConnectionTest extends OverBothChannels {
 
   private static PeerChannel dial(TestPeer peer) throws IOException {
     PeerChannel channel = new PeerDialer(tls(), TestPeer.LIMITS.handshake()).dial(peer.address());
-    var hello = new Hello(STRANGER, Hello.Purpose.ONE_SHOT, 0, 1, Optional.empty());
+    var hello =
+        new Hello(STRANGER, Hello.Purpose.ONE_SHOT, 0, FeatureLevel.OLDEST, Optional.empty());
     ScriptedPeer.write(channel, Frames.hello(hello));
     assertEquals(FrameType.HELLO, ScriptedPeer.read(channel).type());
     return channel;

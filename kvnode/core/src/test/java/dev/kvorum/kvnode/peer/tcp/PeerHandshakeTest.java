@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.peer.LaneState;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.peer.PeerIdentity;
@@ -124,7 +125,9 @@ class PeerHandshakeTest {
   @Test
   void garbageAfterAHelloClosesTheLane() throws IOException {
     try (var one = TestPeer.start(1)) {
-      var hello = new Hello(TestPeer.member(2, 1), Hello.Purpose.SWIFT, 1, 1, Optional.empty());
+      var hello =
+          new Hello(
+              TestPeer.member(2, 1), Hello.Purpose.SWIFT, 1, FeatureLevel.OLDEST, Optional.empty());
       byte[] good = Frames.hello(hello);
       byte[] bad = Frames.raft(Messages.heartbeat(1));
       bad[bad.length - 1] ^= 1;
@@ -152,7 +155,12 @@ class PeerHandshakeTest {
     var channel =
         SocketChannel.open(new InetSocketAddress(peer.address().host(), peer.address().port()));
     var hello =
-        new Hello(TestPeer.member(2, 1), Hello.Purpose.SWIFT, peer.node(), 1, Optional.empty());
+        new Hello(
+            TestPeer.member(2, 1),
+            Hello.Purpose.SWIFT,
+            peer.node(),
+            FeatureLevel.OLDEST,
+            Optional.empty());
     ScriptedPeer.write(channel, Frames.hello(hello));
     assertEquals(FrameType.HELLO, ScriptedPeer.read(channel).type());
     return channel;

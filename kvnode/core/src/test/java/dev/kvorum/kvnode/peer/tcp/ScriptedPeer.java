@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.peer.tcp;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.peer.PeerIdentity;
 import dev.kvorum.kvnode.tls.LiveTls;
@@ -92,7 +93,13 @@ final class ScriptedPeer implements AutoCloseable {
     PeerChannel channel =
         PeerChannel.accepted(socket, tls.map(own -> own::acceptPeer), Duration.ZERO);
     Hello hello = HelloCodec.hello(read(channel));
-    var answer = new Hello(peerIdentity, hello.purpose(), hello.self().node(), 1, Optional.empty());
+    var answer =
+        new Hello(
+            peerIdentity,
+            hello.purpose(),
+            hello.self().node(),
+            FeatureLevel.OLDEST,
+            Optional.empty());
     write(channel, Frames.hello(answer));
     accepted.get(hello.purpose()).add(channel);
   }

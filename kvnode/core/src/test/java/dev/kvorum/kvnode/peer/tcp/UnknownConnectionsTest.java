@@ -235,7 +235,9 @@ class UnknownConnectionsTest {
   /** Otherwise a node that dials too early would refuse it as an old copy from then on. */
   @Test
   void aStartingNodeAnswersProbesOnlyAfterLoadingItsSuspensionMark() throws IOException {
-    var probe = new Hello(TestPeer.member(1, 1), Hello.Purpose.PROBE, 0, 1, Optional.empty());
+    var probe =
+        new Hello(
+            TestPeer.member(1, 1), Hello.Purpose.PROBE, 0, FeatureLevel.OLDEST, Optional.empty());
     try (var again = TestPeer.begin(TestPeer.member(3, 12), TestPeer.LIMITS, TestPeer.ECHO);
         var early = connect(again)) {
       ScriptedPeer.write(early, Frames.hello(probe));
@@ -294,7 +296,8 @@ class UnknownConnectionsTest {
   }
 
   private static Hello hello(long node, long boot, Optional<PeerAddress> listening) {
-    return new Hello(TestPeer.member(node, boot), Hello.Purpose.SWIFT, 1, 1, listening);
+    return new Hello(
+        TestPeer.member(node, boot), Hello.Purpose.SWIFT, 1, FeatureLevel.OLDEST, listening);
   }
 
   private static SocketChannel connect(TestPeer peer) throws IOException {

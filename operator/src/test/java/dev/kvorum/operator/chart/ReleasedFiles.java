@@ -16,6 +16,9 @@ public record ReleasedFiles(String commit) {
   /** 0.5.0, the last release whose CRDs accept values that the operator can't read. */
   public static final ReleasedFiles FIFTH = new ReleasedFiles("5ad8f53f");
 
+  /** 0.6.0, the last release below the floor of feature levels. */
+  public static final ReleasedFiles BELOW_FLOOR = new ReleasedFiles("a8b12581");
+
   public static final ReleasedFiles LAST = new ReleasedFiles("ccadd8196");
 
   /** Writes {@code helm} and {@code manifests} into the folder, and returns it. */

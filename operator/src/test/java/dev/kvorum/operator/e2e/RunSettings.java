@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param nodeImage of the nodes
  * @param otherNodeImage the same image by another tag, for rolling updates
  * @param releasedNodeImage of the last release, to upgrade from; empty if the machines lack it
+ * @param olderNodeImage of the last release below the floor; empty if the machines lack it
  * @param operatorImage of the operator, unless one runs already
  * @param otherOperatorImage the same image by another tag
  * @param chaosImage of the chaos job
@@ -25,6 +26,7 @@ record RunSettings(
     String nodeImage,
     String otherNodeImage,
     String releasedNodeImage,
+    String olderNodeImage,
     String operatorImage,
     String otherOperatorImage,
     String chaosImage,
@@ -42,6 +44,7 @@ record RunSettings(
         setting("kvnode.image", "docker.io/kvorum/kvnode:" + OperatorVersion.NUMBER),
         setting("kvnode.image.other", "docker.io/kvorum/kvnode:other"),
         setting("kvnode.image.released", ""),
+        setting("kvnode.image.older", ""),
         setting("operator.image", "docker.io/kvorum/operator:" + OperatorVersion.NUMBER),
         setting("operator.image.other", "docker.io/kvorum/operator:other"),
         setting("chaos.image", "docker.io/kvorum/chaos:" + OperatorVersion.NUMBER),

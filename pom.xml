@@ -44,6 +44,7 @@
     <aws.version>2.61.10</aws.version>
     <lit-html.version>3.3.2</lit-html.version>
     <picocli.version>4.7.7</picocli.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <ycsb.version>0.17.0</ycsb.version>
     <!-- The operator framework brings this Fabric8; no other fits it. -->
@@ -200,7 +201,13 @@
       <dependency>
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
-        <version>1.87</version>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <!-- Fabric8's mock server asks for an older one, which lacks classes that bcpkix needs. -->
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcprov-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

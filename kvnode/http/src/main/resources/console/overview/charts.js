@@ -1,5 +1,4 @@
 // Charts of the last 15 minutes. The pointer or the arrow keys choose one time for all of them.
-import { live } from "../app/live.js";
 import { redraw } from "../app/redraw.js";
 import { css, html, nothing, svg } from "../lit.js";
 import { card } from "../ui/content.js";

@@ -26,8 +26,8 @@ class UpgradeCheckTest {
   @Test
   void theCommandListsOnlyTheAmountsThatAreNoQuantities() throws Exception {
     String command =
-        new ManualPage("docs/operate/upgrading.md")
-            .blocks("On Kubernetes", "sh").stream()
+        new ManualPage("docs/operate/upgrading-older.md")
+            .blocks("Amounts in old KVClusters", "sh").stream()
                 .filter(block -> block.contains("| jq"))
                 .findFirst()
                 .orElseThrow();

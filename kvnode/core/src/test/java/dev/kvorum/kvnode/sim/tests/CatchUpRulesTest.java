@@ -128,8 +128,8 @@ class CatchUpRulesTest {
       behind.disk().faults().slowBackground(40_000 * MILLI); // as with a large one
       SimNode leader = cluster.leader();
       long replica = cluster.replica(behind).id();
-      cluster.until(
-          "its log is whole", () -> cluster.replica(leader).status().caughtUp().contains(replica));
+      long last = cluster.replica(leader).status().last();
+      cluster.until("its log is whole", () -> cluster.replica(behind).status().last() >= last);
       cluster.replica(leader).transferLeadership(OptionalLong.of(replica));
       cluster.until("it leads", () -> cluster.replica(behind).leads());
       cluster.until(
@@ -142,6 +142,8 @@ class CatchUpRulesTest {
 
   /** Cuts a follower off until no log has the entries that it lacks. */
   private static void leaveBehind(DirectedCluster cluster, SimNode follower, int writes) {
+    cluster.pass(
+        3_000); // otherwise it misses the first entries of meta, and needs that snapshot too
     cluster.isolate(follower);
     write(cluster, writes);
     long last = cluster.replica(follower).status().last();

@@ -55,15 +55,16 @@ class CoordinatorTest {
       SimNode dead = cluster.leader();
       cluster.kill(dead);
       SimNode leader = cluster.leader();
-      leader.disk().faults().slowBackground(20 * EventQueue.SECOND);
-      cluster.until("a successor", () -> cluster.shards().getFirst().replicas().size() == 4);
+      SimNode spare = cluster.spareFor(cluster.shard());
+      cluster.until("a successor", () -> spare.replica(cluster.shard()).isPresent());
+      spare.disk().faults().slowBackground(20 * EventQueue.SECOND);
       cluster.pass(3_000);
       RaftStatus status = cluster.replica(leader).status();
       long successor = cluster.shards().getFirst().replicas().getLast().replica();
       assertTrue(status.isHeard(successor) && status.matchOf(successor) == 0, status::toString);
       assertEquals(3, status.members().voters().size());
 
-      leader.disk().faults().slowBackground(0);
+      spare.disk().faults().slowBackground(0);
       cluster.until("nothing is left there", () -> !hasData(cluster.map(), dead));
     }
   }

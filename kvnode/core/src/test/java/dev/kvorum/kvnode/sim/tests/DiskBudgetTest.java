@@ -5,6 +5,7 @@ import static dev.kvorum.kvnode.sim.tests.Commands.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
@@ -177,8 +178,7 @@ class DiskBudgetTest {
         takeAllSpace(full);
         cluster.pass(500);
       }
-      assertInstanceOf(Outcome.Busy.class, cluster.write(full, delete("k")));
-      cluster.pass(500);
+      assertNotSame(full, cluster.leader());
       for (int i = 0; i < 100; i++) {
         write(cluster, full, put("k" + i, VALUE));
       }

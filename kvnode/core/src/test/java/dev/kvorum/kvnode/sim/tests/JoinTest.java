@@ -112,6 +112,7 @@ class JoinTest {
       cluster.cut(newcomer, leader);
       newcomer.join(List.of(cluster.others(leader).getFirst().address()));
       cluster.until("meta has it", () -> cluster.map().node(newcomer.id()).isPresent());
+      cluster.isolate(newcomer);
       cluster.pass(3_000);
       assertEquals(NodeState.MEMBER, cluster.map().node(newcomer.id()).orElseThrow().state());
       cluster.pass(5_000);

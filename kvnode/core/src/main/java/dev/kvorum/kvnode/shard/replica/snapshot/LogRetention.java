@@ -24,7 +24,7 @@ final class LogRetention {
   /** After so long without a notice, a peer no longer counts as receiving. */
   private static final long RECEIVING_NANOS = 4 * CatchUpNotices.INTERVAL_NANOS;
 
-  /** Time for a peer that sends no notices to receive the log after its snapshot. */
+  /** Time for a peer whose notices are lost to receive the log after its snapshot. */
   private static final long WITHOUT_NOTICE_NANOS = Duration.ofSeconds(60).toNanos();
 
   /**

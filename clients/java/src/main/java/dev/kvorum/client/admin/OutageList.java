@@ -13,10 +13,6 @@ import java.util.Optional;
 public record OutageList(
     List<Outage> outages, List<String> unknownShards, Optional<Outage> lastCounted) {
 
-  public OutageList(List<Outage> outages, List<String> unknownShards) {
-    this(outages, unknownShards, Optional.empty());
-  }
-
   OutageList(JsonMembers json) {
     this(
         json.list("outages", Outage::new),
@@ -43,15 +39,6 @@ public record OutageList(
       List<String> keyspaces,
       List<String> shards,
       Optional<Long> stepBackMillis) {
-
-    public Outage(
-        long fromMillis,
-        long toMillis,
-        boolean counting,
-        List<String> keyspaces,
-        List<String> shards) {
-      this(fromMillis, toMillis, counting, keyspaces, shards, Optional.empty());
-    }
 
     Outage(JsonMembers json) {
       this(

@@ -31,10 +31,6 @@ public record ProblemDetail(
   }
 
   /** Whether a node has carried out the request, and this is what it has found. */
-  public boolean isResult() {
-    return isResult(type);
-  }
-
   public static boolean isResult(String problemType) {
     return switch (problemType) {
       case "key-not-found", "precondition-failed", "not-a-number", "out-of-range" -> true;

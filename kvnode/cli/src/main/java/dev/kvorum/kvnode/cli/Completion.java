@@ -1,11 +1,9 @@
 package dev.kvorum.kvnode.cli;
 
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import java.util.Locale;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -46,7 +44,6 @@ final class Completion implements Runnable {
   @SuppressWarnings("UnusedVariable")
   private Shell shell = Shell.BASH;
 
-  @Mixin private HelpOption help;
   @Spec private CommandSpec spec;
 
   Completion(CommandEnvironment commandEnvironment) {

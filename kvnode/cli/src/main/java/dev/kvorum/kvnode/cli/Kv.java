@@ -29,8 +29,8 @@ import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.FileArguments;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.NodeProgram;
+import dev.kvorum.kvnode.cli.shell.VerbGroup;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -43,10 +43,8 @@ import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
+import picocli.CommandLine.ScopeType;
 
 /** The command itself, and the list of its verbs. */
 @Command(
@@ -84,17 +82,20 @@ import picocli.CommandLine.Spec;
       "            7 a user or a token was changed, but not all nodes have confirmed it;",
       "            8 a backup or a restore was refused, and a repeat would be refused too."
     })
-public final class Kv implements Runnable {
+public final class Kv extends VerbGroup {
 
-  @CommandLine.Mixin private HelpOption help;
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      scope = ScopeType.INHERIT,
+      description = "Show this text.")
+  private boolean helpAsked;
 
   @Option(
       names = {"-V", "--version"},
       versionHelp = true,
       description = "Print which version this is.")
   private boolean versionAsked;
-
-  @Spec private CommandSpec spec;
 
   private Kv() {}
 
@@ -181,10 +182,5 @@ public final class Kv implements Runnable {
     } catch (CommandFailedException wrong) {
       throw new CommandLine.TypeConversionException(wrong.getMessage() + ". " + wrong.advice());
     }
-  }
-
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "a verb is missing");
   }
 }

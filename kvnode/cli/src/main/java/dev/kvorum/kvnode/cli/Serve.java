@@ -1,13 +1,11 @@
 package dev.kvorum.kvnode.cli;
 
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.NodeFlags;
 import dev.kvorum.kvnode.cli.shell.NodeRunner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Unmatched;
 
 /**
@@ -33,8 +31,6 @@ import picocli.CommandLine.Unmatched;
 final class Serve implements Callable<Integer> {
 
   private final NodeRunner runner;
-
-  @Mixin private HelpOption help;
 
   @Unmatched private List<String> flags = new ArrayList<>(); // picocli adds to it
 

@@ -3,8 +3,8 @@ package dev.kvorum.kvnode.cli.admin;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.client.admin.OperationInfo;
 import dev.kvorum.kvnode.cli.shell.TextTable;
-import dev.kvorum.kvnode.cli.status.StatusTables;
 import dev.kvorum.kvnode.text.PrintableText;
+import dev.kvorum.kvnode.text.SizeText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -197,7 +197,7 @@ public final class ClusterTables {
           String.valueOf(receipt.requests()),
           String.valueOf(receipt.failed()),
           receipt.longestPauseMillis() + " ms",
-          StatusTables.bytes(receipt.bytesMoved()));
+          SizeText.rounded(receipt.bytesMoved()));
     }
     return textTable.toString();
   }
@@ -252,7 +252,7 @@ public final class ClusterTables {
             receipt.requests(),
             receipt.failed(),
             receipt.longestPauseMillis(),
-            StatusTables.bytes(receipt.bytesMoved()));
+            SizeText.rounded(receipt.bytesMoved()));
   }
 
   /**

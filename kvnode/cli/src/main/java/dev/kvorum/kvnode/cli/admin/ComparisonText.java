@@ -5,8 +5,7 @@ import dev.kvorum.client.admin.ComparisonInfo;
 import dev.kvorum.client.admin.OperationInfo;
 import dev.kvorum.kvnode.text.PrintableText;
 import dev.kvorum.kvnode.text.ShellWord;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import dev.kvorum.kvnode.text.TimeText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,8 +22,7 @@ final class ComparisonText {
           .formatted(
               comparison.shardsCompared(),
               comparison.shardsComparable(),
-              Instant.ofEpochMilli(comparison.oldestAtMillis().orElse(0L))
-                  .truncatedTo(ChronoUnit.SECONDS));
+              TimeText.date(comparison.oldestAtMillis().orElse(0L)));
     }
     return "replicas are %s: %s%n"
         .formatted(comparison.isDifferent() ? "not equal" : "not known to be equal", reason);

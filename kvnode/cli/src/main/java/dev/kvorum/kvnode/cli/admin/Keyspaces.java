@@ -1,13 +1,9 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
+import dev.kvorum.kvnode.cli.shell.VerbGroup;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code kv keyspaces}: lists, makes, changes and drops keyspaces. */
 @Command(
@@ -26,10 +22,7 @@ import picocli.CommandLine.Spec;
       "  kv keyspaces drop sessions            its data is kept for 7 days",
       "  kv keyspaces undrop 3"
     })
-public final class Keyspaces implements Runnable {
-
-  @Mixin private HelpOption help;
-  @Spec private CommandSpec spec;
+public final class Keyspaces extends VerbGroup {
 
   private Keyspaces() {}
 
@@ -41,10 +34,5 @@ public final class Keyspaces implements Runnable {
         .addSubcommand(new KeyspacesDrop(commandEnvironment))
         .addSubcommand(new KeyspacesUndrop(commandEnvironment))
         .addSubcommand(new KeyspacesRecover(commandEnvironment));
-  }
-
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "a verb is missing");
   }
 }

@@ -2,11 +2,7 @@ package dev.kvorum.kvnode.cli.admin;
 
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.Output;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,8 +21,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Engine and mode can't change later, nor the replicas of a leaderless keyspace."
     })
-final class KeyspacesCreate implements Callable<Integer> {
-  private final CommandEnvironment commandEnvironment;
+final class KeyspacesCreate extends AdminCommand implements Runnable {
 
   @Parameters(paramLabel = "NAME", description = "Of a-z, 0-9 and -, with a letter at first.")
   private String name;
@@ -54,23 +49,17 @@ final class KeyspacesCreate implements Callable<Integer> {
   private Optional<String> mode = Optional.empty();
 
   @Mixin private KeyspaceOptions options;
-  @Mixin private AdminTarget target;
-  @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   KeyspacesCreate(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     AdminClient client = target.newestClient(commandEnvironment);
     AdminAnswer<KeyspaceInfo> made =
         new KeyspaceSender(client, commandEnvironment)
             .put(name, "If-None-Match", options.with(mode, engine, replicas));
-    commandEnvironment
-        .out()
-        .println(output.isJson() ? made.json().toString() : "keyspace " + name + " is there");
-    return ExitCode.OK.number();
+    println(made.json(), "keyspace " + name + " is there");
   }
 }

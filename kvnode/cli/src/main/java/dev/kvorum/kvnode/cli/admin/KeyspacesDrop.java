@@ -6,10 +6,7 @@ import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.Output;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,8 +24,7 @@ import picocli.CommandLine.Parameters;
       "",
       "'kv keyspaces undrop' restores it until its data is deleted."
     })
-final class KeyspacesDrop implements Callable<Integer> {
-  private final CommandEnvironment commandEnvironment;
+final class KeyspacesDrop extends AdminCommand implements Runnable {
 
   @Parameters(
       paramLabel = "NAME",
@@ -48,16 +44,13 @@ final class KeyspacesDrop implements Callable<Integer> {
   private boolean isConfirmed;
 
   @Mixin private LossOptions loss;
-  @Mixin private AdminTarget target;
-  @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   KeyspacesDrop(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     AdminClient client = target.newestClient(commandEnvironment);
     String keyspace = KeyspaceSender.checked(name);
     AdminRequest<KeyspaceInfo> drop =
@@ -79,14 +72,11 @@ final class KeyspacesDrop implements Callable<Integer> {
     }
     lost.ifPresent(LostShards::fence);
     if (loss.step() == LossOptions.Step.SAVE) {
-      return ExitCode.OK.number();
+      return;
     }
     AdminAnswer<KeyspaceInfo> dropped =
         new KeyspaceSender(client, commandEnvironment).settled(drop);
-    commandEnvironment
-        .out()
-        .println(output.isJson() ? dropped.json().toString() : text(dropped.value()));
-    return ExitCode.OK.number();
+    println(dropped.json(), text(dropped.value()));
   }
 
   private static String text(KeyspaceInfo dropped) {

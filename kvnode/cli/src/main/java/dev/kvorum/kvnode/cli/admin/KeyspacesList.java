@@ -4,15 +4,10 @@ import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.client.admin.KeyspaceList;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.TextTable;
-import dev.kvorum.kvnode.cli.status.StatusTables;
+import dev.kvorum.kvnode.text.SizeText;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code kv keyspaces list}. */
 @Command(
@@ -25,28 +20,17 @@ import picocli.CommandLine.Mixin;
       "",
       "SIZE is that of all replicas together, of which a quota is a limit."
     })
-final class KeyspacesList implements Callable<Integer> {
-  private final CommandEnvironment commandEnvironment;
-
-  @Mixin private AdminTarget target;
-  @Mixin private Output output;
-  @Mixin private HelpOption help;
+final class KeyspacesList extends AdminCommand implements Runnable {
 
   KeyspacesList(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     AdminClient client = target.newestClient(commandEnvironment);
     AdminAnswer<KeyspaceList> answer = client.send(AdminRoutes.KEYSPACES.of());
-    commandEnvironment
-        .out()
-        .print(
-            output.isJson()
-                ? answer.json().path("keyspaces") + "\n"
-                : table(answer.value().keyspaces()));
-    return ExitCode.OK.number();
+    print(answer.json().path("keyspaces"), () -> table(answer.value().keyspaces()));
   }
 
   private static String table(List<KeyspaceInfo> keyspaces) {
@@ -74,8 +58,8 @@ final class KeyspacesList implements Callable<Integer> {
           keyspace.engine(),
           time(keyspace.defaultTtl()),
           history(keyspace),
-          quota == 0 ? "-" : StatusTables.bytes(quota),
-          keyspace.bytes().map(StatusTables::bytes).orElse("-"),
+          quota == 0 ? "-" : SizeText.rounded(quota),
+          keyspace.bytes().map(SizeText::rounded).orElse("-"),
           keyspace.mode().orElse("raft"));
     }
     List<String> logged =

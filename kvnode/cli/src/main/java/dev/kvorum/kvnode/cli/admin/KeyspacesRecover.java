@@ -3,9 +3,7 @@ package dev.kvorum.kvnode.cli.admin;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,7 +22,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Transactions whose decision is lost are aborted, and their writes saved to a file."
     })
-final class KeyspacesRecover implements Callable<Integer> {
+final class KeyspacesRecover implements Runnable {
   private final CommandEnvironment commandEnvironment;
 
   @Parameters(paramLabel = "NAME", description = "Name or id of the keyspace.")
@@ -48,14 +46,13 @@ final class KeyspacesRecover implements Callable<Integer> {
   private boolean isConfirmed;
 
   @Mixin private AdminTarget target;
-  @Mixin private HelpOption help;
 
   KeyspacesRecover(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     if (usesSurvivors && onlyFences) {
       throw CommandFailedException.usage("--fence-only can't go with --from-survivors", "");
     }
@@ -77,7 +74,6 @@ final class KeyspacesRecover implements Callable<Integer> {
     } else {
       goOnEmpty(lost, hasLosses);
     }
-    return ExitCode.OK.number();
   }
 
   private void goOnEmpty(LostShards lost, boolean hasLosses) {

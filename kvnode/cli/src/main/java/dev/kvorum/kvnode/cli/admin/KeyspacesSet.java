@@ -7,8 +7,6 @@ import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.Output;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -27,8 +25,7 @@ import picocli.CommandLine.Parameters;
       "  kv keyspaces set orders --replicas 5    waits until all shards have them",
       "  kv keyspaces set default --history 1h    for 'kv watch'"
     })
-final class KeyspacesSet implements Callable<Integer> {
-  private final CommandEnvironment commandEnvironment;
+final class KeyspacesSet extends AdminCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "NAME", description = "Name of the keyspace.")
   private String name;
@@ -41,12 +38,9 @@ final class KeyspacesSet implements Callable<Integer> {
 
   @Mixin private KeyspaceOptions options;
   @Mixin private WaitingCommand waitingCommand;
-  @Mixin private AdminTarget target;
-  @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   KeyspacesSet(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
   }
 
   @Override
@@ -73,7 +67,7 @@ final class KeyspacesSet implements Callable<Integer> {
     }
     boolean isPending = replicas.isPresent() && !waitingCommand.waits();
     String text = "keyspace " + name + (isPending ? " is being changed" : " is changed");
-    commandEnvironment.out().println(output.isJson() ? changed.toString() : text);
+    println(changed, text);
     return ExitCode.OK.number();
   }
 }

@@ -4,16 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.TextTable;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code kv leaders}: shows where leaders are, and why. */
 @Command(
@@ -29,16 +24,10 @@ import picocli.CommandLine.Mixin;
       "  kv leaders",
       "  kv leaders prefer zone-a              keep leaders where the clients are"
     })
-public final class Leaders implements Callable<Integer> {
-
-  private final CommandEnvironment commandEnvironment;
-
-  @Mixin private AdminTarget target;
-  @Mixin private Output output;
-  @Mixin private HelpOption help;
+public final class Leaders extends AdminCommand implements Runnable {
 
   private Leaders(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
   }
 
   public static CommandLine commandLine(CommandEnvironment commandEnvironment) {
@@ -47,17 +36,11 @@ public final class Leaders implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     AdminClient client = target.client(commandEnvironment);
     AdminAnswer<ClusterInfo> answer = client.cluster();
     ClusterInfo cluster = answer.value();
-    commandEnvironment
-        .out()
-        .print(
-            output.isJson()
-                ? json(answer.json()) + "\n"
-                : text(cluster, NodeNames.of(client, cluster)));
-    return ExitCode.OK.number();
+    print(json(answer.json()), () -> text(cluster, NodeNames.of(client, cluster)));
   }
 
   private static JsonNode json(JsonNode cluster) {

@@ -3,14 +3,9 @@ package dev.kvorum.kvnode.cli.admin;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.PreferredZones;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.Output;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -31,9 +26,7 @@ import picocli.CommandLine.Spec;
       "  kv leaders prefer zone-a zone-b",
       "  kv leaders prefer --none              round trips alone decide again"
     })
-final class LeadersPrefer implements Callable<Integer> {
-
-  private final CommandEnvironment commandEnvironment;
+final class LeadersPrefer extends AdminCommand implements Runnable {
 
   @Parameters(paramLabel = "ZONE", description = "As 'kv nodes list' shows them.")
   private List<String> zones = new ArrayList<>();
@@ -41,17 +34,14 @@ final class LeadersPrefer implements Callable<Integer> {
   @Option(names = "--none", description = "End the preference.")
   private boolean none;
 
-  @Mixin private AdminTarget target;
-  @Mixin private Output output;
-  @Mixin private HelpOption help;
   @Spec private CommandSpec spec;
 
   LeadersPrefer(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     if (none != zones.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "give either zones or --none");
     }
@@ -59,12 +49,6 @@ final class LeadersPrefer implements Callable<Integer> {
         target
             .client(commandEnvironment)
             .send(AdminRoutes.SET_LEADER_ZONES.with(new PreferredZones(zones)));
-    commandEnvironment
-        .out()
-        .println(
-            output.isJson()
-                ? answer.json().toString()
-                : Leaders.preference(answer.value().zones()));
-    return ExitCode.OK.number();
+    println(answer.json(), Leaders.preference(answer.value().zones()));
   }
 }

@@ -1,13 +1,9 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
+import dev.kvorum.kvnode.cli.shell.VerbGroup;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code kv nodes}: lists, drains and removes nodes. */
 @Command(
@@ -22,10 +18,7 @@ import picocli.CommandLine.Spec;
       "",
       "A node is named by its name, its ordinal or its id, as 'kv nodes list' shows them."
     })
-public final class Nodes implements Runnable {
-
-  @Mixin private HelpOption help;
-  @Spec private CommandSpec spec;
+public final class Nodes extends VerbGroup {
 
   private Nodes() {}
 
@@ -35,10 +28,5 @@ public final class Nodes implements Runnable {
         .addSubcommand(new NodesDrain(commandEnvironment))
         .addSubcommand(new NodesUndrain(commandEnvironment))
         .addSubcommand(new NodesRemove(commandEnvironment));
-  }
-
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "a verb is missing");
   }
 }

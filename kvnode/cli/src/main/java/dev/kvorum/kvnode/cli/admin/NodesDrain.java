@@ -5,14 +5,12 @@ import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.ProgressPoller;
 import dev.kvorum.kvnode.cli.shell.ShellQuoting;
 import dev.kvorum.kvnode.text.PrintableText;
 import dev.kvorum.kvnode.text.ShellWord;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,7 +27,7 @@ import picocli.CommandLine.Option;
       "Where no other node can take a replica, it waits and says so; it goes on by itself when one",
       "joins. Ctrl-C ends the waiting, not the drain: 'kv nodes undrain' does."
     })
-final class NodesDrain implements Callable<Integer> {
+final class NodesDrain implements Runnable {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -40,20 +38,19 @@ final class NodesDrain implements Callable<Integer> {
 
   @Mixin private NodeOption node;
   @Mixin private AdminTarget target;
-  @Mixin private HelpOption help;
 
   NodesDrain(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     AdminClient client = target.client(commandEnvironment);
     NodeOption.ResolvedNode resolvedNode = node.resolve(client);
     client.send(AdminRoutes.DRAIN_NODE.of(resolvedNode.id()));
     if (noWait) {
       commandEnvironment.out().println(resolvedNode.name() + " is being drained");
-      return ExitCode.OK.number();
+      return;
     }
     new ProgressPoller(commandEnvironment.err(), POLL_INTERVAL)
         .until(poller -> onceEmpty(client, resolvedNode, poller));
@@ -65,7 +62,6 @@ final class NodesDrain implements Callable<Integer> {
                 + ShellQuoting.kv(commandEnvironment)
                 + " nodes remove "
                 + ShellWord.quoted(resolvedNode.typed()));
-    return ExitCode.OK.number();
   }
 
   private static Optional<ClusterInfo> onceEmpty(

@@ -4,9 +4,6 @@ import dev.kvorum.client.admin.AdminRequest;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.RemovedNode;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,7 +20,7 @@ import picocli.CommandLine.Option;
       "Its id never comes back: started again, it would join as a new node. With --lost a dead node",
       "is removed though it may have writes to leaderless keyspaces that nobody else has."
     })
-final class NodesRemove implements Callable<Integer> {
+final class NodesRemove implements Runnable {
 
   private final CommandEnvironment commandEnvironment;
 
@@ -32,19 +29,17 @@ final class NodesRemove implements Callable<Integer> {
 
   @Mixin private NodeOption node;
   @Mixin private AdminTarget target;
-  @Mixin private HelpOption help;
 
   NodesRemove(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     AdminClient client = target.client(commandEnvironment);
     NodeOption.ResolvedNode resolvedNode = node.resolve(client);
     AdminRequest<RemovedNode> request = AdminRoutes.REMOVE_NODE.of(resolvedNode.id());
     client.send(lost ? request.withParameter("lost", true) : request);
     commandEnvironment.out().println(resolvedNode.name() + " has left the cluster");
-    return ExitCode.OK.number();
   }
 }

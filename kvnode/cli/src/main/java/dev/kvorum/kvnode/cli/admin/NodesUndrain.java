@@ -2,9 +2,6 @@ package dev.kvorum.kvnode.cli.admin;
 
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -14,24 +11,22 @@ import picocli.CommandLine.Mixin;
     description = "Cancel the drain of a node, so that it takes replicas again.",
     footerHeading = "%nExamples:%n",
     footer = {"  kv nodes undrain node2"})
-final class NodesUndrain implements Callable<Integer> {
+final class NodesUndrain implements Runnable {
 
   private final CommandEnvironment commandEnvironment;
 
   @Mixin private NodeOption node;
   @Mixin private AdminTarget target;
-  @Mixin private HelpOption help;
 
   NodesUndrain(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     AdminClient client = target.client(commandEnvironment);
     NodeOption.ResolvedNode resolvedNode = node.resolve(client);
     client.send(AdminRoutes.UNDRAIN_NODE.of(resolvedNode.id()));
     commandEnvironment.out().println(resolvedNode.name() + " takes replicas again");
-    return ExitCode.OK.number();
   }
 }

@@ -5,15 +5,11 @@ import dev.kvorum.client.admin.OutageList;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.TextTable;
 import dev.kvorum.kvnode.text.TimeText;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /**
  * {@code kv outage}: shows the outages that have not counted against TTLs yet, and the last one
@@ -34,17 +30,11 @@ import picocli.CommandLine.Mixin;
       "  kv outage count                       delete the keys whose TTL has ended meanwhile",
       "  kv outage dismiss                     let the keys live on as if no time had passed"
     })
-public final class Outage implements Callable<Integer> {
+public final class Outage extends AdminCommand implements Runnable {
   static final String NONE_UNDECIDED = "No outage awaits a decision.";
 
-  private final CommandEnvironment commandEnvironment;
-
-  @Mixin private AdminTarget target;
-  @Mixin private Output output;
-  @Mixin private HelpOption help;
-
   private Outage(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
   }
 
   public static CommandLine commandLine(CommandEnvironment commandEnvironment) {
@@ -54,12 +44,11 @@ public final class Outage implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     AdminAnswer<OutageList> answer =
         target.newestClient(commandEnvironment).send(AdminRoutes.OUTAGES.of());
-    commandEnvironment.out().print(output.isJson() ? answer.json() + "\n" : text(answer.value()));
+    print(answer.json(), () -> text(answer.value()));
     requireAllShards(answer.value());
-    return ExitCode.OK.number();
   }
 
   private static String text(OutageList list) {

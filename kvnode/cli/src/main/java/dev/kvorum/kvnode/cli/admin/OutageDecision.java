@@ -6,25 +6,16 @@ import dev.kvorum.client.admin.OutageList;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.Output;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code kv outage count} and {@code dismiss}. Neither can be undone, so both ask first. */
-abstract sealed class OutageDecision implements Callable<Integer> {
-  private final CommandEnvironment commandEnvironment;
+abstract sealed class OutageDecision extends AdminCommand implements Runnable {
   private final AdminRequest<OutageList> request;
   private final Texts texts;
 
   @Option(names = "--yes", description = "Don't ask.")
   private boolean isConfirmed;
-
-  @Mixin private AdminTarget target;
-  @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   /**
    * @param word what the user types to consent to the {@code effect}
@@ -75,25 +66,24 @@ abstract sealed class OutageDecision implements Callable<Integer> {
 
   private OutageDecision(
       CommandEnvironment commandEnvironment, AdminRequest<OutageList> request, Texts texts) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
     this.request = request;
     this.texts = texts;
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     AdminClient client = target.newestClient(commandEnvironment);
     AdminAnswer<OutageList> before = client.send(AdminRoutes.OUTAGES.of());
     if (before.value().undecided().isEmpty()) {
       Outage.requireAllShards(before.value());
-      print(before, Outage.NONE_UNDECIDED);
+      println(before.json(), Outage.NONE_UNDECIDED);
     } else {
       if (!isConfirmed) {
         confirm(before.value());
       }
-      print(client.send(request), texts.success());
+      println(client.send(request).json(), texts.success());
     }
-    return ExitCode.OK.number();
   }
 
   private void confirm(OutageList list) {
@@ -112,9 +102,5 @@ abstract sealed class OutageDecision implements Callable<Integer> {
       throw new CommandFailedException(
           ExitCode.FAILED, "nothing was decided", "--yes decides without this question.");
     }
-  }
-
-  private void print(AdminAnswer<OutageList> answer, String text) {
-    commandEnvironment.out().println(output.isJson() ? answer.json().toString() : text);
   }
 }

@@ -1,13 +1,9 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
+import dev.kvorum.kvnode.cli.shell.VerbGroup;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code kv shards}: lists shards, changes their number and moves, compares and replaces replicas.
@@ -24,10 +20,7 @@ import picocli.CommandLine.Spec;
       "  kv shards compare                     check that all replicas have the same data",
       "  kv shards replace 3 --node node2      rebuild one that differs"
     })
-public final class Shards implements Runnable {
-
-  @Mixin private HelpOption help;
-  @Spec private CommandSpec spec;
+public final class Shards extends VerbGroup {
 
   private Shards() {}
 
@@ -38,10 +31,5 @@ public final class Shards implements Runnable {
         .addSubcommand(new ShardsMove(commandEnvironment))
         .addSubcommand(new ShardsCompare(commandEnvironment))
         .addSubcommand(new ShardsReplace(commandEnvironment));
-  }
-
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "a verb is missing");
   }
 }

@@ -7,15 +7,12 @@ import dev.kvorum.client.admin.ComparisonInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.ProgressPoller;
 import dev.kvorum.kvnode.cli.shell.ShellQuoting;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code kv shards compare}: compares the replicas of all shards, and waits for the verdict. */
 @Command(
@@ -29,7 +26,7 @@ import picocli.CommandLine.Mixin;
       "It exits with 0 if all are equal, 1 if some differ, and 3 if not all could be compared.",
       "After Ctrl-C the comparison goes on, and 'kv status' shows its verdict."
     })
-final class ShardsCompare implements Callable<Integer> {
+final class ShardsCompare extends AdminCommand implements Callable<Integer> {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -38,14 +35,8 @@ final class ShardsCompare implements Callable<Integer> {
    */
   private static final Duration STALL_MAX = Duration.ofSeconds(30);
 
-  private final CommandEnvironment commandEnvironment;
-
-  @Mixin private AdminTarget target;
-  @Mixin private Output output;
-  @Mixin private HelpOption help;
-
   ShardsCompare(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
   }
 
   @Override
@@ -58,9 +49,7 @@ final class ShardsCompare implements Callable<Integer> {
             .until(poller -> onceEnded(round, client, names, poller));
     ComparisonInfo result = answer.value();
     String kv = ShellQuoting.kv(commandEnvironment);
-    commandEnvironment
-        .out()
-        .print(output.isJson() ? answer.json() + "\n" : ComparisonText.result(result, names, kv));
+    print(answer.json(), () -> ComparisonText.result(result, names, kv));
     if (result.isEqual()) {
       return ExitCode.OK.number();
     }

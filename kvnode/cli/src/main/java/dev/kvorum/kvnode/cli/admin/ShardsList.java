@@ -1,10 +1,7 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code kv shards list}. */
 @Command(
@@ -19,19 +16,14 @@ import picocli.CommandLine.Mixin;
       "replica beside it that was split or merged), lack entries of the log (lag), or be a suspect",
       "(differs from the others: see 'kv shards compare')."
     })
-final class ShardsList implements Callable<Integer> {
-
-  private final CommandEnvironment commandEnvironment;
-
-  @Mixin private ClusterListing clusterListing;
-  @Mixin private HelpOption help;
+final class ShardsList extends AdminCommand implements Runnable {
 
   ShardsList(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
   }
 
   @Override
-  public Integer call() {
-    return clusterListing.print("shards", ClusterTables::shards, commandEnvironment).number();
+  public void run() {
+    printCluster("shards", ClusterTables::shards);
   }
 }

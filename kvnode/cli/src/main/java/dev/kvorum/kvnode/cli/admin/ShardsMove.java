@@ -5,8 +5,6 @@ import dev.kvorum.client.admin.AdminBodies;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.Output;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,9 +22,7 @@ import picocli.CommandLine.Parameters;
       "",
       "The balancer keeps replicas even: it may move another one back in exchange."
     })
-final class ShardsMove implements Callable<Integer> {
-
-  private final CommandEnvironment commandEnvironment;
+final class ShardsMove extends AdminCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "SHARD", description = "Its id, as 'kv shards list' shows it.")
   private String shard;
@@ -46,12 +42,9 @@ final class ShardsMove implements Callable<Integer> {
   private String to;
 
   @Mixin private WaitingCommand waitingCommand;
-  @Mixin private AdminTarget target;
-  @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   ShardsMove(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
   }
 
   @Override

@@ -5,8 +5,6 @@ import dev.kvorum.client.admin.AdminBodies;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.Output;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,8 +21,7 @@ import picocli.CommandLine.Parameters;
       "",
       "The shard has one copy less until that is done: keep its other nodes running."
     })
-final class ShardsReplace implements Callable<Integer> {
-  private final CommandEnvironment commandEnvironment;
+final class ShardsReplace extends AdminCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "SHARD", description = "Its id, as 'kv shards list' shows it.")
   private long shard;
@@ -37,12 +34,9 @@ final class ShardsReplace implements Callable<Integer> {
   private String node;
 
   @Mixin private WaitingCommand waitingCommand;
-  @Mixin private AdminTarget target;
-  @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   ShardsReplace(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
   }
 
   @Override

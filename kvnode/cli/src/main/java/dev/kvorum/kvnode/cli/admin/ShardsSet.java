@@ -6,8 +6,6 @@ import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.text.PrintableText;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -28,9 +26,7 @@ import picocli.CommandLine.Parameters;
       "Clients go on meanwhile. Ctrl-C ends the waiting, not the operation: 'kv operations ID",
       "--abort' does, and leaves the shards as they are then."
     })
-final class ShardsSet implements Callable<Integer> {
-
-  private final CommandEnvironment commandEnvironment;
+final class ShardsSet extends AdminCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "N", description = "How many, 1 to 256.")
   private int shards;
@@ -43,12 +39,9 @@ final class ShardsSet implements Callable<Integer> {
   private String keyspace;
 
   @Mixin private WaitingCommand waitingCommand;
-  @Mixin private AdminTarget target;
-  @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   ShardsSet(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
   }
 
   @Override
@@ -69,10 +62,7 @@ final class ShardsSet implements Callable<Integer> {
       }
       return code.number();
     }
-    commandEnvironment
-        .out()
-        .println(
-            output.isJson() ? answer.toString() : keyspace + " has " + shards + " shards already");
+    println(answer, keyspace + " has " + shards + " shards already");
     return ExitCode.OK.number();
   }
 

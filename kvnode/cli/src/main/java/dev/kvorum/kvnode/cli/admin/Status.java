@@ -7,7 +7,6 @@ import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.status.AdminPorts;
 import dev.kvorum.kvnode.cli.status.AdminResponse;
@@ -53,7 +52,6 @@ public final class Status implements Callable<Integer> {
   private boolean watch;
 
   @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   public Status(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;

@@ -1,13 +1,9 @@
 package dev.kvorum.kvnode.cli.admin;
 
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
+import dev.kvorum.kvnode.cli.shell.VerbGroup;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code kv tokens}: makes and revokes the tokens of users. */
 @Command(
@@ -23,10 +19,7 @@ import picocli.CommandLine.Spec;
       "  (umask 077; kv tokens create orders --expires 90d > orders.token)",
       "  kv tokens revoke 0123456789ab         'kv users list' shows the ids"
     })
-public final class Tokens implements Runnable {
-
-  @Mixin private HelpOption help;
-  @Spec private CommandSpec spec;
+public final class Tokens extends VerbGroup {
 
   private Tokens() {}
 
@@ -34,10 +27,5 @@ public final class Tokens implements Runnable {
     return new CommandLine(new Tokens())
         .addSubcommand(new TokensCreate(commandEnvironment))
         .addSubcommand(new TokensRevoke(commandEnvironment));
-  }
-
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "a verb is missing");
   }
 }

@@ -5,11 +5,8 @@ import dev.kvorum.client.admin.RevokedToken;
 import dev.kvorum.kvnode.access.Token;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.Output;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code kv tokens revoke}. */
@@ -18,19 +15,13 @@ import picocli.CommandLine.Parameters;
     description = "Revoke a token, and name the nodes that have not confirmed it within 2 s.",
     footerHeading = "%nExamples:%n",
     footer = {"  kv tokens revoke 0123456789ab"})
-final class TokensRevoke implements Callable<Integer> {
-
-  private final CommandEnvironment commandEnvironment;
+final class TokensRevoke extends AdminCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "ID", description = "As 'kv users list' shows it.")
   private String id;
 
-  @Mixin private AdminTarget target;
-  @Mixin private Output output;
-  @Mixin private HelpOption help;
-
   TokensRevoke(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
   }
 
   @Override
@@ -42,13 +33,9 @@ final class TokensRevoke implements Callable<Integer> {
     }
     AdminAnswer<RevokedToken> revoked =
         target.newestClient(commandEnvironment).send(AdminRoutes.REVOKE_TOKEN.of(id));
-    commandEnvironment
-        .out()
-        .println(
-            output.isJson()
-                ? revoked.json().toString()
-                : "token %s of user %s is revoked"
-                    .formatted(id, revoked.value().user().orElse("")));
+    println(
+        revoked.json(),
+        "token %s of user %s is revoked".formatted(id, revoked.value().user().orElse("")));
     return SilentNodes.report(
         revoked.value().silentNodes(), "may still take the token", commandEnvironment);
   }

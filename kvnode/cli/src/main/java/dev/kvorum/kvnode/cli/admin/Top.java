@@ -3,9 +3,6 @@ package dev.kvorum.kvnode.cli.admin;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.TopInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.TextTable;
 import dev.kvorum.kvnode.text.PrintableText;
 import dev.kvorum.kvnode.text.SizeText;
@@ -13,9 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code kv top}. */
@@ -32,10 +27,8 @@ import picocli.CommandLine.Option;
       "HOLDS is what requests occupy now. A key that you may not read is (hidden).",
       "If users were refused at limits, the last table names each LIMIT."
     })
-public final class Top implements Callable<Integer> {
+public final class Top extends AdminCommand implements Runnable {
   private static final int KEY_CHARS_MAX = 100;
-
-  private final CommandEnvironment commandEnvironment;
 
   @Option(
       names = "--sort",
@@ -52,26 +45,21 @@ public final class Top implements Callable<Integer> {
           "Rows of each table, besides those that hold something or have met a limit. Default: ${DEFAULT-VALUE}.")
   private int limit;
 
-  @Mixin private AdminTarget target;
-  @Mixin private Output output;
-  @Mixin private HelpOption help;
-
   public Top(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     AdminAnswer<TopInfo> answer =
         target
             .client(commandEnvironment)
             .send(AdminRoutes.TOP.of().withParameter("sort", sort).withParameter("limit", limit));
     TopInfo top = answer.value();
-    commandEnvironment.out().print(output.isJson() ? answer.json() + "\n" : tables(top));
+    print(answer.json(), () -> tables(top));
     for (String node : top.missingNodes()) {
       commandEnvironment.err().printf("node %s is not counted: it is silent%n", node);
     }
-    return ExitCode.OK.number();
   }
 
   static String tables(TopInfo top) {

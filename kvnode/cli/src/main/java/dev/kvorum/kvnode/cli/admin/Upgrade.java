@@ -4,14 +4,9 @@ import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.client.admin.UpgradeInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.TextTable;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code kv upgrade}: shows how far an upgrade is. */
 @Command(
@@ -28,16 +23,10 @@ import picocli.CommandLine.Mixin;
       "  kv upgrade                            the feature level of each node and of the cluster",
       "  kv upgrade finish                     use what is new now; there is no way back"
     })
-public final class Upgrade implements Callable<Integer> {
-
-  private final CommandEnvironment commandEnvironment;
-
-  @Mixin private AdminTarget target;
-  @Mixin private Output output;
-  @Mixin private HelpOption help;
+public final class Upgrade extends AdminCommand implements Runnable {
 
   private Upgrade(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
   }
 
   public static CommandLine commandLine(CommandEnvironment commandEnvironment) {
@@ -46,17 +35,11 @@ public final class Upgrade implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     AdminClient client = target.client(commandEnvironment);
     ClusterInfo cluster = client.clusterInfo();
     AdminAnswer<UpgradeInfo> answer = client.send(AdminRoutes.UPGRADE.of());
-    commandEnvironment
-        .out()
-        .print(
-            output.isJson()
-                ? answer.json() + "\n"
-                : text(answer.value(), NodeNames.of(client, cluster)));
-    return ExitCode.OK.number();
+    print(answer.json(), () -> text(answer.value(), NodeNames.of(client, cluster)));
   }
 
   private static String text(UpgradeInfo upgrade, NodeNames names) {

@@ -3,9 +3,6 @@ package dev.kvorum.kvnode.cli.admin;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.UpgradeInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -19,19 +16,18 @@ import picocli.CommandLine.Mixin;
     },
     footerHeading = "%nExamples:%n",
     footer = {"  kv upgrade finish"})
-final class UpgradeFinish implements Callable<Integer> {
+final class UpgradeFinish implements Runnable {
 
   private final CommandEnvironment commandEnvironment;
 
   @Mixin private AdminTarget target;
-  @Mixin private HelpOption help;
 
   UpgradeFinish(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     UpgradeInfo upgrade =
         target.client(commandEnvironment).send(AdminRoutes.FINISH_UPGRADE.of()).value();
     commandEnvironment
@@ -39,6 +35,5 @@ final class UpgradeFinish implements Callable<Integer> {
         .printf(
             "the cluster uses feature level %s; older versions can't join it any more%n",
             upgrade.level());
-    return ExitCode.OK.number();
   }
 }

@@ -3,13 +3,9 @@ package dev.kvorum.kvnode.cli.admin;
 import dev.kvorum.kvnode.access.User;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
+import dev.kvorum.kvnode.cli.shell.VerbGroup;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code kv users}: lists, adds, limits and removes users. */
 @Command(
@@ -28,10 +24,7 @@ import picocli.CommandLine.Spec;
       "  kv users limit orders --requests 500",
       "  kv users remove orders"
     })
-public final class Users implements Runnable {
-
-  @Mixin private HelpOption help;
-  @Spec private CommandSpec spec;
+public final class Users extends VerbGroup {
 
   private Users() {}
 
@@ -48,10 +41,5 @@ public final class Users implements Runnable {
       throw CommandFailedException.usage("this is no user's name", "A name " + User.NAME_FORM);
     }
     return user;
-  }
-
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "a verb is missing");
   }
 }

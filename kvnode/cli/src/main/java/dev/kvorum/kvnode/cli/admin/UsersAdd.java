@@ -6,15 +6,12 @@ import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.text.PrintableText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -28,9 +25,7 @@ import picocli.CommandLine.Parameters;
       "  kv users add reports --grant '*::read'      all keys of all keyspaces",
       "  kv users add ann --level all"
     })
-final class UsersAdd implements Callable<Integer> {
-
-  private final CommandEnvironment commandEnvironment;
+final class UsersAdd extends AdminCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "NAME")
   private String name;
@@ -47,12 +42,8 @@ final class UsersAdd implements Callable<Integer> {
       description = "Its rights on the admin port: view, operate or all. Default: none.")
   private Optional<String> level = Optional.empty();
 
-  @Mixin private AdminTarget target;
-  @Mixin private Output output;
-  @Mixin private HelpOption help;
-
   UsersAdd(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
   }
 
   @Override
@@ -68,7 +59,7 @@ final class UsersAdd implements Callable<Integer> {
             .findFirst();
     AdminAnswer<UserInfo> answer = client.send(request);
     UserInfo user = answer.value();
-    commandEnvironment.out().println(output.isJson() ? answer.json().toString() : summary(user));
+    println(answer.json(), summary(user));
     before
         .filter(former -> !former.equals(rights(user)))
         .ifPresent(former -> commandEnvironment.err().println("this replaces " + former));

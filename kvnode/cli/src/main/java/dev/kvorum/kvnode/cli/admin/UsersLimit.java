@@ -4,15 +4,12 @@ import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.text.SizeText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -29,8 +26,7 @@ import picocli.CommandLine.Parameters;
       "  kv users limit reports --requests 500 --bytes 10Mi",
       "  kv users limit reports --requests none"
     })
-final class UsersLimit implements Callable<Integer> {
-  private final CommandEnvironment commandEnvironment;
+final class UsersLimit extends AdminCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "NAME")
   private String name;
@@ -47,12 +43,8 @@ final class UsersLimit implements Callable<Integer> {
       description = "Bytes a second, in and out together, such as 512Ki or 10Mi, or none.")
   private Optional<String> bytes = Optional.empty();
 
-  @Mixin private AdminTarget target;
-  @Mixin private Output output;
-  @Mixin private HelpOption help;
-
   UsersLimit(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
   }
 
   @Override
@@ -74,9 +66,7 @@ final class UsersLimit implements Callable<Integer> {
             newRequests.orElse(before.requestsPerSecond()),
             newBytes.orElse(before.bytesPerSecond()));
     AdminAnswer<UserInfo> answer = client.send(AdminRoutes.SET_LIMITS.with(limits, name));
-    commandEnvironment
-        .out()
-        .println(output.isJson() ? answer.json().toString() : summary(answer.value()));
+    println(answer.json(), summary(answer.value()));
     return SilentNodes.report(
         answer.value().silentNodes().orElse(List.of()),
         "may still go by the former limits",

@@ -5,16 +5,11 @@ import dev.kvorum.client.admin.TokenInfo;
 import dev.kvorum.client.admin.UserInfo;
 import dev.kvorum.client.admin.UserList;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.TextTable;
 import dev.kvorum.kvnode.text.PrintableText;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code kv users list}. */
 @Command(
@@ -22,27 +17,17 @@ import picocli.CommandLine.Mixin;
     description = "Show the users, their rights, their limits and the ids of their tokens.",
     footerHeading = "%nExamples:%n",
     footer = {"  kv users list", "  kv users list --json | jq -r '.[].name'"})
-final class UsersList implements Callable<Integer> {
-
-  private final CommandEnvironment commandEnvironment;
-
-  @Mixin private AdminTarget target;
-  @Mixin private Output output;
-  @Mixin private HelpOption help;
+final class UsersList extends AdminCommand implements Runnable {
 
   UsersList(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     AdminAnswer<UserList> answer =
         target.newestClient(commandEnvironment).send(AdminRoutes.USERS.of());
-    commandEnvironment
-        .out()
-        .print(
-            output.isJson() ? answer.json().path("users") + "\n" : table(answer.value().users()));
-    return ExitCode.OK.number();
+    print(answer.json().path("users"), () -> table(answer.value().users()));
   }
 
   /** A user has as many rows as it has grants or tokens. */

@@ -4,11 +4,8 @@ import dev.kvorum.client.admin.AdminRequest;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.RemovedUser;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
-import dev.kvorum.kvnode.cli.shell.Output;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code kv users remove}. */
@@ -17,29 +14,20 @@ import picocli.CommandLine.Parameters;
     description = "Remove a user, and revoke its tokens.",
     footerHeading = "%nExamples:%n",
     footer = {"  kv users remove orders"})
-final class UsersRemove implements Callable<Integer> {
-
-  private final CommandEnvironment commandEnvironment;
+final class UsersRemove extends AdminCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "NAME")
   private String name;
 
-  @Mixin private AdminTarget target;
-  @Mixin private Output output;
-  @Mixin private HelpOption help;
-
   UsersRemove(CommandEnvironment commandEnvironment) {
-    this.commandEnvironment = commandEnvironment;
+    super(commandEnvironment);
   }
 
   @Override
   public Integer call() {
     AdminRequest<RemovedUser> request = AdminRoutes.REMOVE_USER.of(Users.checked(name));
     AdminAnswer<RemovedUser> removed = target.newestClient(commandEnvironment).send(request);
-    commandEnvironment
-        .out()
-        .println(
-            output.isJson() ? removed.json().toString() : "user %s is removed".formatted(name));
+    println(removed.json(), "user %s is removed".formatted(name));
     return SilentNodes.report(
         removed.value().silentNodes(), "may still take its tokens", commandEnvironment);
   }

@@ -2,14 +2,10 @@ package dev.kvorum.kvnode.cli.backup;
 
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ErrorListener;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.NodeProgram;
+import dev.kvorum.kvnode.cli.shell.VerbGroup;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code kv backup}: makes, checks and restores backups. */
 @Command(
@@ -30,12 +26,9 @@ import picocli.CommandLine.Spec;
       "For s3://bucket/prefix: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, and",
       "AWS_ENDPOINT_URL for another store than Amazon's."
     })
-public final class Backup implements Runnable, ErrorListener {
+public final class Backup extends VerbGroup implements ErrorListener {
 
   private final CommandEnvironment commandEnvironment;
-
-  @Mixin private HelpOption help;
-  @Spec private CommandSpec spec;
 
   private Backup(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;
@@ -50,11 +43,6 @@ public final class Backup implements Runnable, ErrorListener {
         .addSubcommand(new BackupRestore(commandEnvironment))
         .addSubcommand(new BackupSalvage(commandEnvironment, node))
         .addSubcommand(new BackupPlan(commandEnvironment));
-  }
-
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "a verb is missing");
   }
 
   @Override

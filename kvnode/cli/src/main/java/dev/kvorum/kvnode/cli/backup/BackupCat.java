@@ -3,12 +3,10 @@ package dev.kvorum.kvnode.cli.backup;
 import dev.kvorum.kvnode.cli.format.ExportWriter;
 import dev.kvorum.kvnode.cli.format.FileFormat;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.OptionalLong;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +25,7 @@ import picocli.CommandLine.Parameters;
       "It needs no cluster. A key with a TTL has expiresAtMillis. For an increment it prints all keys",
       "as they were at that point, in no order."
     })
-final class BackupCat implements Callable<Integer> {
+final class BackupCat implements Runnable {
 
   private final CommandEnvironment commandEnvironment;
 
@@ -43,15 +41,13 @@ final class BackupCat implements Callable<Integer> {
       description = "Default: ${DEFAULT-VALUE}.")
   private String keyspace;
 
-  @Mixin private HelpOption help;
-
   BackupCat(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;
   }
 
   @Override
-  public Integer call() {
-    return location.use(commandEnvironment, this::print);
+  public void run() {
+    location.use(commandEnvironment, this::print);
   }
 
   private void print(BackupRepository repository) throws IOException, DamagedBackupException {

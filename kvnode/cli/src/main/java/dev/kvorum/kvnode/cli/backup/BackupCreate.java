@@ -6,10 +6,10 @@ import dev.kvorum.kvnode.cli.admin.AdminTarget;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.Durations;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.text.SizeText;
+import dev.kvorum.kvnode.text.TimeText;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -18,7 +18,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -39,7 +38,7 @@ import picocli.CommandLine.TypeConversionException;
       "Writes wait about as long as one put takes.",
       "Leaderless keyspaces are read by quorum while writes go on: they are not of one moment."
     })
-final class BackupCreate implements Callable<Integer> {
+final class BackupCreate implements Runnable {
 
   private final CommandEnvironment commandEnvironment;
   private final String version;
@@ -84,7 +83,6 @@ final class BackupCreate implements Callable<Integer> {
   @Mixin private PlainOption plain;
   @Mixin private AdminTarget target;
   @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   BackupCreate(CommandEnvironment commandEnvironment, String version) {
     this.commandEnvironment = commandEnvironment;
@@ -92,7 +90,7 @@ final class BackupCreate implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     if (keep.filter(count -> count < 1).isPresent()) {
       throw CommandFailedException.usage(
           "--keep takes 1 or more", "Without it no backup is deleted.");
@@ -110,7 +108,7 @@ final class BackupCreate implements Callable<Integer> {
       throw CommandFailedException.usage(
           "--keyspace takes a name", "A keyspace's name " + Keyspace.NAME_FORM);
     }
-    return location.use(commandEnvironment, this::create);
+    location.use(commandEnvironment, this::create);
   }
 
   private void create(BackupRepository repository) throws IOException, DamagedBackupException {
@@ -197,7 +195,7 @@ final class BackupCreate implements Callable<Integer> {
       source.close();
       throw BackupFailures.failed(
           "the clock of the node says %s, and that of this machine %s"
-              .formatted(BackupSummary.time(atMillis), BackupSummary.time(now.toEpochMilli())),
+              .formatted(TimeText.date(atMillis), TimeText.date(now.toEpochMilli())),
           "Correct the wrong one, or ask another node.");
     }
     return source;

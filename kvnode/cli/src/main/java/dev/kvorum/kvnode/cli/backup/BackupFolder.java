@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.access.Sha256;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.text.TimeText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -109,7 +110,7 @@ record BackupFolder(BackupTarget target, Optional<BackupKey> key, BackupName nam
     writeMark(
         Manifest.JSON
             .createObjectNode()
-            .put("at", BackupSummary.time(System.currentTimeMillis()))
+            .put("at", TimeText.date(System.currentTimeMillis()))
             .put("by", version)
             .put("manifestSha256", manifestSha256));
   }

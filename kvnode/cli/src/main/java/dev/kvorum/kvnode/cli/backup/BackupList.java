@@ -4,15 +4,13 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.TextTable;
-import dev.kvorum.kvnode.cli.status.StatusTables;
 import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.text.SizeText;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,7 +28,7 @@ import picocli.CommandLine.Option;
       "",
       "It needs no cluster. Without their key it shows only id and state of encrypted backups."
     })
-final class BackupList implements Callable<Integer> {
+final class BackupList implements Runnable {
 
   private static final int MANY_POINTS = 2_000;
 
@@ -63,7 +61,6 @@ final class BackupList implements Callable<Integer> {
   private boolean hasIncrements;
 
   @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   private final ArrayNode rows = Manifest.JSON.createArrayNode();
   private final TextTable table =
@@ -74,8 +71,8 @@ final class BackupList implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
-    return location.use(commandEnvironment, this::list);
+  public void run() {
+    location.use(commandEnvironment, this::list);
   }
 
   private void list(BackupRepository repository) throws DamagedBackupException {
@@ -202,7 +199,7 @@ final class BackupList implements Callable<Integer> {
         shortCluster,
         manifest.source().equals(Manifest.CUT) ? state : state + " " + manifest.source(),
         Long.toString(manifest.rows()),
-        StatusTables.bytes(manifest.bytes()),
+        SizeText.rounded(manifest.bytes()),
         keyspaces(manifest),
         manifest.leftOut().isEmpty() ? "-" : BackupSummary.leftOut(manifest));
   }

@@ -20,10 +20,9 @@ abstract class BackupLocation {
 
   abstract Path folder(FolderArguments paths);
 
-  /** Returns the exit code. */
-  int use(CommandEnvironment commandEnvironment, BackupRepository.Work work) {
+  void use(CommandEnvironment commandEnvironment, BackupRepository.Work work) {
     var paths = new FolderArguments(commandEnvironment);
-    return BackupRepository.use(
+    BackupRepository.use(
         BackupTargets.isPath(url()) ? folder(paths).toString() : url(),
         keyFile,
         commandEnvironment,

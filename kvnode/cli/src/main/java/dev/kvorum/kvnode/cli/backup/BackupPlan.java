@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -12,7 +11,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,7 +27,7 @@ import picocli.CommandLine.Parameters;
       "Run it on salvaged disks before you give up the old cluster. The exit code is 8 if the",
       "restore would lack something that you haven't accepted, or needs your choice of a disk."
     })
-final class BackupPlan implements Callable<Integer> {
+final class BackupPlan implements Runnable {
 
   private final CommandEnvironment commandEnvironment;
 
@@ -58,7 +56,6 @@ final class BackupPlan implements Callable<Integer> {
   @Mixin private PreferOption prefer;
   @Mixin private BackupLocation.In location;
   @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   /** The options that would accept what the restore lacks. */
   private final Set<String> missingOptions = new LinkedHashSet<>();
@@ -70,8 +67,8 @@ final class BackupPlan implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
-    return location.use(commandEnvironment, this::plan);
+  public void run() {
+    location.use(commandEnvironment, this::plan);
   }
 
   private void plan(BackupRepository repository) throws IOException, DamagedBackupException {

@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.cli.backup;
 
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -48,14 +47,13 @@ record BackupRepository(
   }
 
   /** Opens a target for some work, and puts its failures into words. */
-  static int use(
+  static void use(
       String url, Optional<Path> keyFile, CommandEnvironment commandEnvironment, Work work) {
     Optional<BackupKey> key =
         keyFile.map(BackupKey::read).or(() -> BackupKey.of(commandEnvironment.environment()));
     try (var repository =
         new BackupRepository(url, BackupTargets.open(url, commandEnvironment.environment()), key)) {
       work.run(repository);
-      return ExitCode.OK.number();
     } catch (DamagedBackupException e) {
       throw e.asFailure();
     } catch (IOException | UncheckedIOException e) {

@@ -11,7 +11,6 @@ import dev.kvorum.kvnode.cli.bulk.PrefixOptions;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
@@ -21,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -45,7 +43,7 @@ import picocli.CommandLine.Parameters;
       "--replace, those in the backup. If the cluster has too few nodes for these replicas, the",
       "keyspace gets as many as the keyspace default has."
     })
-final class BackupRestore implements Callable<Integer> {
+final class BackupRestore implements Runnable {
 
   private final CommandEnvironment commandEnvironment;
 
@@ -93,14 +91,13 @@ final class BackupRestore implements Callable<Integer> {
   @Mixin private PreferOption prefer;
   @Mixin private AdminTarget target;
   @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   BackupRestore(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     checkUsage();
     var report = new RestoreReport(commandEnvironment, output);
     Optional<PrefixCopy> copy = prefix.copy();
@@ -117,11 +114,11 @@ final class BackupRestore implements Callable<Integer> {
       if (completed.isPresent()) {
         RestoreRecorder.checkHas(completed.get(), askedFor(completed.get(), report));
         report.completedEarlier(completed.get(), ids);
-        return ExitCode.OK.number();
+        return;
       }
       var sequence =
           new RestoreSequence(admin, options, recorder, report, commandEnvironment.err());
-      return location.use(
+      location.use(
           commandEnvironment,
           repository -> {
             List<RestorePlan> plans =

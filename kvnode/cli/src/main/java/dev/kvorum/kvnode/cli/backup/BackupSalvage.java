@@ -7,7 +7,6 @@ import dev.kvorum.kvnode.backup.EmptyDiskException;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.FileArguments;
 import dev.kvorum.kvnode.cli.shell.FolderArguments;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.NodeProgram;
 import dev.kvorum.kvnode.cli.shell.Output;
 import java.io.IOException;
@@ -16,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,7 +34,7 @@ import picocli.CommandLine.Option;
       "It never writes to --data. Writes after the times that it prints may be lost.",
       "Of a leaderless keyspace, the restore takes the newest version of each key from all disks."
     })
-final class BackupSalvage implements Callable<Integer> {
+final class BackupSalvage implements Runnable {
 
   private final CommandEnvironment commandEnvironment;
   private final NodeProgram node;
@@ -70,7 +68,6 @@ final class BackupSalvage implements Callable<Integer> {
   @Mixin private BackupLocation.To location;
   @Mixin private PlainOption plain;
   @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   BackupSalvage(CommandEnvironment commandEnvironment, NodeProgram node) {
     this.commandEnvironment = commandEnvironment;
@@ -78,8 +75,8 @@ final class BackupSalvage implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
-    return location.use(commandEnvironment, this::salvage);
+  public void run() {
+    location.use(commandEnvironment, this::salvage);
   }
 
   private void salvage(BackupRepository repository) throws IOException, DamagedBackupException {

@@ -4,10 +4,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.RowProgress;
-import dev.kvorum.kvnode.cli.status.StatusTables;
+import dev.kvorum.kvnode.text.SizeText;
 import java.io.PrintStream;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
@@ -15,10 +13,6 @@ import java.util.stream.Collectors;
 final class BackupSummary {
 
   private BackupSummary() {}
-
-  static String time(long millis) {
-    return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
-  }
 
   /** Also leaves the result for programs. */
   static void printVerified(
@@ -38,7 +32,7 @@ final class BackupSummary {
                 manifest.id(),
                 RowProgress.count(manifest.rows()),
                 String.join(", ", manifest.keyspaceNames()),
-                StatusTables.bytes(manifest.bytes()),
+                SizeText.rounded(manifest.bytes()),
                 manifest.isSalvage() ? "" : pause,
                 manifest.isIncrement() && !manifest.wholeKeyspaces().isEmpty()
                     ? "; whole: " + String.join(", ", manifest.wholeKeyspaces())

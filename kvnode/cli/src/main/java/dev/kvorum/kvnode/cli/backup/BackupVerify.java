@@ -2,13 +2,11 @@ package dev.kvorum.kvnode.cli.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -25,7 +23,7 @@ import picocli.CommandLine.Parameters;
       "It needs no cluster. For an increment it reads all that a restore needs. A backup that is",
       "damaged no longer counts as verified, nor do the increments that build on it."
     })
-final class BackupVerify implements Callable<Integer> {
+final class BackupVerify implements Runnable {
 
   private final CommandEnvironment commandEnvironment;
   private final String version;
@@ -35,7 +33,6 @@ final class BackupVerify implements Callable<Integer> {
 
   @Mixin private BackupLocation.In location;
   @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   BackupVerify(CommandEnvironment commandEnvironment, String version) {
     this.commandEnvironment = commandEnvironment;
@@ -43,8 +40,8 @@ final class BackupVerify implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
-    return location.use(commandEnvironment, this::verify);
+  public void run() {
+    location.use(commandEnvironment, this::verify);
   }
 
   private void verify(BackupRepository repository) throws IOException, DamagedBackupException {

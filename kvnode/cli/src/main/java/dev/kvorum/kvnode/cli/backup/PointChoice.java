@@ -4,6 +4,7 @@ import static dev.kvorum.kvnode.cli.backup.BackupTarget.END;
 
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
+import dev.kvorum.kvnode.text.TimeText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ record PointChoice(Catalog catalog, Consumer<String> warn) {
     if (time.isAfter(catalog.now())) {
       throw CommandFailedException.usage(
           "%s is in the future: it is %s now"
-              .formatted(time, BackupSummary.time(catalog.now().toEpochMilli())),
+              .formatted(time, TimeText.date(catalog.now().toEpochMilli())),
           whatThereIs());
     }
     Instant begun = time.minus(CUT_MAX);

@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.ProgressPoller;
 import dev.kvorum.kvnode.cli.shell.RowProgress;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
+import dev.kvorum.kvnode.text.TimeText;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -75,7 +76,7 @@ record Restore(
     if (destination.acceptsFuture() && isFromTheFuture(plan)) {
       err.println(
           "the backup is dated %s, in the future: each TTL becomes longer by the time from now until that date"
-              .formatted(BackupSummary.time(plan.atMillis())));
+              .formatted(TimeText.date(plan.atMillis())));
     }
     if (destination.replaced().isPresent()) {
       err.println(

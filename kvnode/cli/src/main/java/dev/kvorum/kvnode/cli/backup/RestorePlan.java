@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.meta.shards.PartitionKey;
 import dev.kvorum.kvnode.shard.machine.format.BackupRow;
+import dev.kvorum.kvnode.text.TimeText;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -192,7 +193,7 @@ record RestorePlan(
             shard.index(),
             shard.stampMillis() == 0
                 ? "no write"
-                : "last write at " + BackupSummary.time(shard.stampMillis()) + " or later");
+                : "last write at " + TimeText.date(shard.stampMillis()) + " or later");
   }
 
   String describeGaps() {

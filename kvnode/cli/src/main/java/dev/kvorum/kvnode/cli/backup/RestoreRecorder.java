@@ -8,6 +8,7 @@ import dev.kvorum.kvnode.cli.admin.AdminAnswer;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.meta.RestoreRecordCommand;
+import dev.kvorum.kvnode.text.TimeText;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ final class RestoreRecorder {
               throw new CommandFailedException(
                   ExitCode.REFUSED,
                   "an earlier run has restored keyspaces as of %s, and the time now means another point"
-                      .formatted(BackupSummary.time(record.backupAtMillis())),
+                      .formatted(TimeText.date(record.backupAtMillis())),
                   "Restore the others by the id of a point, under another name.");
             });
   }

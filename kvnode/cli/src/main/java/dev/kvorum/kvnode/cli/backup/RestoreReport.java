@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.cli.bulk.PrefixResult;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.RowProgress;
+import dev.kvorum.kvnode.text.TimeText;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -72,7 +73,7 @@ final class RestoreReport {
             .formatted(
                 record.name(),
                 record.backup(),
-                BackupSummary.time(record.updatedAtMillis()),
+                TimeText.date(record.updatedAtMillis()),
                 record.keyspaces().stream()
                     .map(RestoreInfo.KeyspaceProgress::name)
                     .collect(Collectors.joining(", "))));
@@ -92,7 +93,7 @@ final class RestoreReport {
     Manifest first = plan.sources().getFirst().manifest();
     List<String> used = plan.needed().stream().map(source -> source.manifest().id()).toList();
     return "%s %s".formatted(first.kind(), String.join(", ", used.isEmpty() ? plan.ids() : used))
-        + (first.isIncrement() ? " of " + BackupSummary.time(plan.atMillis()) : "")
+        + (first.isIncrement() ? " of " + TimeText.date(plan.atMillis()) : "")
         + (plan.gaps().isEmpty() ? "" : ", without " + plan.describeGaps());
   }
 

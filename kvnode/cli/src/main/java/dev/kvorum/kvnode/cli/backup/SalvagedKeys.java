@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.backup.VersionChoice;
 import dev.kvorum.kvnode.cli.shell.RowProgress;
 import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import dev.kvorum.kvnode.text.PrintableText;
+import dev.kvorum.kvnode.text.TimeText;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -150,7 +151,7 @@ record SalvagedKeys(List<KeyspaceChain> disks) {
         .formatted(
             replica.shard().id(),
             RestorePlan.describe(replica.shard().range()),
-            millis == 0 ? "no write" : "newest write of " + BackupSummary.time(millis),
+            millis == 0 ? "no write" : "newest write of " + TimeText.date(millis),
             switch (replica.condition()) {
               case COMPLETE -> "";
               case LOG_DAMAGED -> "; the log of its node is damaged";

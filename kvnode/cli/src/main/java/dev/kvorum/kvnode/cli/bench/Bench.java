@@ -7,12 +7,10 @@ import dev.kvorum.kvnode.cli.shell.ConsistencyOption;
 import dev.kvorum.kvnode.cli.shell.Durations;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,7 +36,7 @@ import picocli.CommandLine.Parameters;
           + " unless",
       "--filled says that they are there. Connections are spread over all endpoints."
     })
-public final class Bench implements Callable<Integer> {
+public final class Bench implements Runnable {
 
   private static final int CONNECTIONS_MAX = 4096;
   private static final int KEYS_MAX = 1_000_000_000;
@@ -106,14 +104,13 @@ public final class Bench implements Callable<Integer> {
   @Mixin private ConsistencyOption consistencyOption;
   @Mixin private EndpointOptions endpointOptions;
   @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   public Bench(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     BenchPlan benchPlan = plan();
     BenchStats benchStats = new BenchStats();
     BenchRun benchRun =
@@ -129,7 +126,6 @@ public final class Bench implements Callable<Integer> {
     if (benchStats.counts().values().stream().allMatch(count -> count == 0)) {
       throw new CommandFailedException(ExitCode.FAILED, "nothing was answered in that time", "");
     }
-    return ExitCode.OK.number();
   }
 
   private BenchResult measure(BenchRun benchRun, BenchStats benchStats) {

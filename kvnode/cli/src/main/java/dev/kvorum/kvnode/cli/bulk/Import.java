@@ -11,7 +11,6 @@ import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.FileArguments;
 import dev.kvorum.kvnode.cli.shell.FileFailures;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.RowProgress;
@@ -97,7 +96,6 @@ public final class Import implements Callable<Integer> {
   @Mixin private ReadParameters readParameters;
   @Mixin private EndpointOptions endpointOptions;
   @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   public Import(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;

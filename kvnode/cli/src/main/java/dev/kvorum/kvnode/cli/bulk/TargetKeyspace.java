@@ -1,11 +1,7 @@
 package dev.kvorum.kvnode.cli.bulk;
 
-import dev.kvorum.client.call.Attempt;
-import dev.kvorum.client.call.Call;
 import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.call.Repetition;
-import dev.kvorum.client.call.RetryRules;
-import dev.kvorum.client.call.Transport;
 import dev.kvorum.client.http.JsonLines;
 import dev.kvorum.client.http.KeyTarget;
 import dev.kvorum.client.http.Request;
@@ -81,16 +77,9 @@ final class TargetKeyspace {
 
   private Map<String, String> ask(Duration time) {
     Request routes = Request.get(KeyTarget.ofKeyspace(name())).withParameter("routes=true");
-    try (Transport transport = endpointOptions.transport(commandEnvironment);
-        Call call = transport.begin(System.nanoTime() + time.toNanos())) {
-      Attempt<Map<String, String>> attempt =
-          call.send(name(), routes, Repetition.ALWAYS, TargetKeyspace::firstLine);
-      return attempt
-          .value()
-          .orElseThrow(
-              () ->
-                  new CallFailedException(
-                      attempt.failure().orElseThrow(), RetryRules.Step.NOT_DONE));
+    try {
+      return endpointOptions.send(
+          routes, Repetition.ALWAYS, TargetKeyspace::firstLine, time, commandEnvironment);
     } catch (CallFailedException failed) {
       CommandFailedException cause = CallFailures.notDone(failed);
       throw new CommandFailedException(

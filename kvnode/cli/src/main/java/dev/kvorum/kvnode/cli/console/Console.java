@@ -9,11 +9,9 @@ import dev.kvorum.kvnode.cli.admin.AdminTarget;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.RequestFailures;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,13 +31,12 @@ import picocli.CommandLine.Option;
       "  kv console --no-open --port 9000",
       "  KVORUM_CA=ca.crt KVORUM_TOKEN_FILE=token kv console --admin https://localhost:9443"
     })
-public final class Console implements Callable<Integer> {
+public final class Console implements Runnable {
 
   private static final int PORT_MAX = 65_535;
 
   private final CommandEnvironment terminal;
 
-  @Mixin private HelpOption help;
   @Mixin private AdminTarget target;
 
   @Option(
@@ -56,7 +53,7 @@ public final class Console implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     if (port < 0 || port > PORT_MAX) {
       throw CommandFailedException.usage(
           "--port can't be " + port, "A port is a number from 1 to " + PORT_MAX + ".");
@@ -68,7 +65,6 @@ public final class Console implements Callable<Integer> {
       check(nodes);
       serve(nodes);
     }
-    return ExitCode.OK.number();
   }
 
   /** Fails in the terminal, where the user can mend the command. */

@@ -16,7 +16,6 @@ import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.FileArguments;
 import dev.kvorum.kvnode.cli.shell.FileFailures;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.NewFile;
 import dev.kvorum.kvnode.cli.shell.RangeOptions;
 import dev.kvorum.kvnode.cli.shell.RangeReader;
@@ -29,7 +28,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,7 +51,7 @@ import picocli.CommandLine.Option;
       "With --snapshot all rows are of one moment, however many there are. They are read from admin",
       "ports as a backup is, which needs the admin level all."
     })
-public final class Export implements Callable<Integer> {
+public final class Export implements Runnable {
 
   /** A long export must outlast the restart of a node. */
   private static final Duration PAGE_TIMEOUT_MIN = Duration.ofSeconds(30);
@@ -91,21 +89,19 @@ public final class Export implements Callable<Integer> {
   @Mixin private RangeOptions rangeOptions;
   @Mixin private ConsistencyOption consistencyOption;
   @Mixin private EndpointOptions endpointOptions;
-  @Mixin private HelpOption help;
 
   public Export(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     try {
       if (rangeOptions.isSnapshot()) {
         exportSnapshot();
       } else {
         exportPages();
       }
-      return ExitCode.OK.number();
     } catch (FileAlreadyExistsException there) {
       throw CommandFailedException.usage(file + " exists", "--force replaces it.");
     } catch (IOException failed) {

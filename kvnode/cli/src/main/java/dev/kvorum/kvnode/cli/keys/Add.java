@@ -9,7 +9,6 @@ import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.text.TtlText;
@@ -17,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,7 +36,7 @@ import picocli.CommandLine.Parameters;
       "                                        a rate limit: 100 in a minute",
       "  kv add balance 250 --idempotency-key payment-7"
     })
-public final class Add implements Callable<Integer> {
+public final class Add implements Runnable {
 
   private final CommandEnvironment commandEnvironment;
 
@@ -87,14 +85,13 @@ public final class Add implements Callable<Integer> {
   @Mixin private ExplainOption explain;
   @Mixin private EndpointOptions endpointOptions;
   @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   public Add(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     var words = KeyAndOperand.of(arguments, base64, "kv add takes a key and one number.");
     long by = words.operand().map(text -> number("N", text)).orElse(1L);
     var own = new ArrayList<>(WriteOptions.ttl(ttl));
@@ -112,7 +109,6 @@ public final class Add implements Callable<Integer> {
                   explain.with(writeOptions.options(own), commandEnvironment))
               .orElseThrow(
                   () -> WriteOptions.unchanged("the key has another version, or there is none")));
-      return ExitCode.OK.number();
     } catch (KvorumException failed) {
       if (failed.is("out-of-range")) {
         throw new CommandFailedException(

@@ -1,25 +1,18 @@
 package dev.kvorum.kvnode.cli.keys;
 
-import dev.kvorum.client.call.Attempt;
-import dev.kvorum.client.call.Call;
 import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.call.Repetition;
-import dev.kvorum.client.call.RetryRules;
-import dev.kvorum.client.call.Transport;
 import dev.kvorum.client.http.KeyTarget;
 import dev.kvorum.client.http.Request;
 import dev.kvorum.kvnode.cli.shell.CallFailures;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.FileArguments;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -43,7 +36,7 @@ import picocli.CommandLine.Parameters;
       "The op of a line is put, delete, add, touch, get or check. A batch has up to 512 lines and",
       "1 MiB. It is applied once, also if kv has to send it again."
     })
-public final class Atomic implements Callable<Integer> {
+public final class Atomic implements Runnable {
 
   private static final int BYTES_MAX = 1 << 20;
   private static final String STANDARD_INPUT = "-";
@@ -66,14 +59,13 @@ public final class Atomic implements Callable<Integer> {
   private Optional<String> idempotencyKey = Optional.empty();
 
   @Mixin private EndpointOptions endpointOptions;
-  @Mixin private HelpOption help;
 
   public Atomic(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     byte[] lines = readLines();
     AtomicAnswer answer;
     try {
@@ -85,7 +77,6 @@ public final class Atomic implements Callable<Integer> {
     if (!answer.isCommitted()) {
       throw answer.failure(lines);
     }
-    return ExitCode.OK.number();
   }
 
   private byte[] readLines() {
@@ -128,16 +119,7 @@ public final class Atomic implements Callable<Integer> {
 
   private AtomicAnswer send(Request request) throws CallFailedException {
     Repetition repetition = idempotencyKey.isPresent() ? Repetition.ALWAYS : Repetition.WRITER;
-    try (Transport transport = endpointOptions.transport(commandEnvironment);
-        Call call = transport.begin(System.nanoTime() + endpointOptions.callTimeout().toNanos())) {
-      Attempt<AtomicAnswer> result =
-          call.send(endpointOptions.keyspace(), request, repetition, AtomicAnswer::read);
-      return result
-          .value()
-          .orElseThrow(
-              () ->
-                  new CallFailedException(
-                      result.failure().orElseThrow(), RetryRules.Step.NOT_DONE));
-    }
+    return endpointOptions.send(
+        request, repetition, AtomicAnswer::read, endpointOptions.callTimeout(), commandEnvironment);
   }
 }

@@ -8,7 +8,6 @@ import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
 import java.util.Optional;
@@ -45,7 +44,6 @@ public final class Delete implements Callable<Integer> {
   @Mixin private ExplainOption explain;
   @Mixin private EndpointOptions endpointOptions;
   @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   public Delete(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;

@@ -9,7 +9,6 @@ import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ConsistencyOption;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
 import java.time.Duration;
@@ -38,7 +37,6 @@ public final class Get implements Callable<Integer> {
   @Mixin private ExplainOption explain;
   @Mixin private EndpointOptions endpointOptions;
   @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   public Get(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;

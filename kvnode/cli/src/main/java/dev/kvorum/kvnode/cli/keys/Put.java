@@ -8,14 +8,11 @@ import dev.kvorum.client.WriteResult;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,7 +36,7 @@ import picocli.CommandLine.Parameters;
       "  kv put greeting hello --explain       where the time went",
       "  kv put number -- -5                   what begins with a dash goes after --"
     })
-public final class Put implements Callable<Integer> {
+public final class Put implements Runnable {
 
   private final CommandEnvironment commandEnvironment;
 
@@ -75,14 +72,13 @@ public final class Put implements Callable<Integer> {
   @Mixin private ExplainOption explain;
   @Mixin private EndpointOptions endpointOptions;
   @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   public Put(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;
   }
 
   @Override
-  public Integer call() {
+  public void run() {
     if (ifAbsent && writeOptions.expectsVersion()) {
       throw CommandFailedException.usage("--if-absent and --if-match exclude each other", "");
     }
@@ -108,7 +104,6 @@ public final class Put implements Callable<Integer> {
       throw WriteOptions.failure(failed);
     }
     print((WriteResult.Written) result);
-    return ExitCode.OK.number();
   }
 
   private void print(WriteResult.Written written) {

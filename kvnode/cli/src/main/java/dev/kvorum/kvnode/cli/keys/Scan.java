@@ -12,7 +12,6 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ConsistencyOption;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.RangeOptions;
@@ -70,7 +69,6 @@ public final class Scan implements Callable<Integer> {
   @Mixin private ConsistencyOption consistencyOption;
   @Mixin private EndpointOptions endpointOptions;
   @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   public Scan(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;

@@ -10,7 +10,6 @@ import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
 import dev.kvorum.kvnode.cli.shell.TextArguments;
@@ -69,7 +68,6 @@ public final class Watch implements Callable<Integer> {
 
   @Mixin private EndpointOptions endpointOptions;
   @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   public Watch(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;

@@ -4,12 +4,10 @@ import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.Durations;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.FolderArguments;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.NodeProgram;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,15 +33,12 @@ import picocli.CommandLine.Option;
       "Its pid is the first line of FOLDER/nodeN/pid; the second is its start time.",
       "KVORUM_JAVA_OPTS adds JVM options to the nodes. To begin anew, stop and remove the folder."
     })
-public final class Local implements Callable<Integer> {
+public final class Local extends LocalCommand {
 
-  private final DataOption data;
   private final NodeProgram program;
-  private final CommandEnvironment commandEnvironment;
 
   @Mixin private RequestedCluster requestedCluster;
   @Mixin private NodeOptions options;
-  @Mixin private HelpOption help;
 
   @Option(
       names = "--client-port",
@@ -77,9 +72,8 @@ public final class Local implements Callable<Integer> {
   private boolean detach;
 
   private Local(DataOption data, NodeProgram program, CommandEnvironment commandEnvironment) {
-    this.data = data;
+    super(data, commandEnvironment);
     this.program = program;
-    this.commandEnvironment = commandEnvironment;
   }
 
   public static CommandLine commandLine(
@@ -98,11 +92,7 @@ public final class Local implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
-    return LocalFileErrors.guard(data.folder().data(), this::run);
-  }
-
-  private ExitCode run() throws IOException {
+  ExitCode run() throws IOException {
     ClusterFolder clusterFolder = data.folder();
     RequestedPorts ports = new RequestedPorts(clientPort, adminPort, peerPort);
     try (FolderLock _ = FolderLock.take(clusterFolder, commandEnvironment)) {

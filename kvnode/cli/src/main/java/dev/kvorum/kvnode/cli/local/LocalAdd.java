@@ -4,15 +4,12 @@ import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.Durations;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.NodeProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code kv local add}: adds a node to a running cluster. */
@@ -27,11 +24,9 @@ import picocli.CommandLine.Option;
       "kv nodes drain and kv nodes remove let it leave again; remove its folder then, or the next",
       "kv local starts it as a new node."
     })
-final class LocalAdd implements Callable<Integer> {
+final class LocalAdd extends LocalCommand {
 
-  private final DataOption data;
   private final NodeProgram program;
-  private final CommandEnvironment commandEnvironment;
 
   @Option(
       names = "--ready-timeout",
@@ -41,20 +36,13 @@ final class LocalAdd implements Callable<Integer> {
       description = "How long it may take. Default: ${DEFAULT-VALUE}.")
   private Duration readyTimeout;
 
-  @Mixin private HelpOption help;
-
   LocalAdd(DataOption data, NodeProgram program, CommandEnvironment commandEnvironment) {
-    this.data = data;
+    super(data, commandEnvironment);
     this.program = program;
-    this.commandEnvironment = commandEnvironment;
   }
 
   @Override
-  public Integer call() {
-    return LocalFileErrors.guard(data.folder().data(), this::add);
-  }
-
-  private ExitCode add() throws IOException {
+  ExitCode run() throws IOException {
     LocalCluster cluster = LocalCluster.in(data.folder());
     int number = cluster.nodes() + 1;
     if (number > RequestedCluster.NODES_MAX) {
@@ -66,7 +54,7 @@ final class LocalAdd implements Callable<Integer> {
       throw new CommandFailedException(
           ExitCode.FAILED,
           "no node of this cluster is running, so no other one can join",
-          "Start it first: " + PasteableCommands.local(commandEnvironment, "", cluster.folder()));
+          "Start it first: " + command(""));
     }
     RequestedPorts.check(cluster.local().ports(), number);
     PortCheck.nodeFree(cluster.local().ports(), number);
@@ -79,10 +67,7 @@ final class LocalAdd implements Callable<Integer> {
     var readinessWaiter =
         new ReadinessWaiter(cluster, Map.of(number, process), crashReport, commandEnvironment);
     return switch (readinessWaiter.awaitMembers(readyTimeout)) {
-      case READY -> {
-        commandEnvironment.out().println(joined(cluster, number));
-        yield ExitCode.OK;
-      }
+      case READY -> succeed(joined(cluster, number));
       case ALL_DIED -> ExitCode.FAILED;
       case TOO_LATE ->
           throw new CommandFailedException(

@@ -2,9 +2,7 @@ package dev.kvorum.kvnode.cli.local;
 
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.log.DataDirectoryException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -16,24 +14,6 @@ import java.util.Objects;
 final class LocalFileErrors {
 
   private LocalFileErrors() {}
-
-  /** Work on a folder's files. */
-  @FunctionalInterface
-  interface FileWork {
-    ExitCode run() throws IOException;
-  }
-
-  static int guard(Path data, FileWork work) {
-    try {
-      return work.run().number();
-    } catch (IOException trouble) {
-      throw failure(data, trouble);
-    } catch (UncheckedIOException trouble) {
-      throw failure(data, Objects.requireNonNull(trouble.getCause()));
-    } catch (DataDirectoryException trouble) {
-      throw failed(String.valueOf(trouble.getMessage()), "");
-    }
-  }
 
   static CommandFailedException failure(Path data, IOException trouble) {
     String where = data.toString();
@@ -66,7 +46,7 @@ final class LocalFileErrors {
     return failed("the folder " + data + " cannot be used: " + reason, "");
   }
 
-  private static CommandFailedException failed(String what, String advice) {
+  static CommandFailedException failed(String what, String advice) {
     return new CommandFailedException(ExitCode.FAILED, what, advice);
   }
 }

@@ -3,12 +3,10 @@ package dev.kvorum.kvnode.cli.local;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.NodeProgram;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -18,7 +16,7 @@ import picocli.CommandLine.Mixin;
     description = "Start a node that was stopped, was killed or has died.",
     footerHeading = "%nExamples:%n",
     footer = {"  kv local start 2"})
-final class LocalStart implements Callable<Integer> {
+final class LocalStart extends LocalCommand {
 
   /**
    * A node cannot serve without a majority. A user who starts the nodes one by one should not wait
@@ -26,35 +24,23 @@ final class LocalStart implements Callable<Integer> {
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final DataOption data;
   private final NodeProgram program;
-  private final CommandEnvironment commandEnvironment;
 
   @Mixin private NodeNumberOption node;
-  @Mixin private HelpOption help;
 
   LocalStart(DataOption data, NodeProgram program, CommandEnvironment commandEnvironment) {
-    this.data = data;
+    super(data, commandEnvironment);
     this.program = program;
-    this.commandEnvironment = commandEnvironment;
   }
 
   @Override
-  public Integer call() {
-    return LocalFileErrors.guard(data.folder().data(), this::start);
-  }
-
-  private ExitCode start() throws IOException {
+  ExitCode run() throws IOException {
     LocalCluster cluster = LocalCluster.in(data.folder());
     int number = node.resolve(cluster);
     switch (cluster.state(number)) {
       case NodeProcessState.Running running -> throw already(number, running, "");
       case NodeProcessState.Paused paused ->
-          throw already(
-              number,
-              paused,
-              PasteableCommands.local(commandEnvironment, "resume " + number, cluster.folder())
-                  + " lets it go on.");
+          throw already(number, paused, command("resume " + number) + " lets it go on.");
       case NodeProcessState.Died died -> {}
       case NodeProcessState.Stopped stopped -> {}
     }
@@ -69,21 +55,16 @@ final class LocalStart implements Callable<Integer> {
     return switch (new ReadinessWaiter(
             cluster, Map.of(number, process), crashReport, commandEnvironment)
         .await(TIMEOUT)) {
-      case READY -> say("node " + number + " is up");
+      case READY -> succeed("node " + number + " is up");
       case ALL_DIED -> ExitCode.FAILED;
       case TOO_LATE ->
-          say(
+          succeed(
               "node "
                   + number
                   + " runs, but is not ready yet; "
-                  + PasteableCommands.local(commandEnvironment, "status", cluster.folder())
+                  + command("status")
                   + " shows why");
     };
-  }
-
-  private ExitCode say(String what) {
-    commandEnvironment.out().println(what);
-    return ExitCode.OK;
   }
 
   private static CommandFailedException already(int number, NodeProcessState state, String advice) {

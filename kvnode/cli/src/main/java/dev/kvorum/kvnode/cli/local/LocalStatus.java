@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.cli.local;
 import dev.kvorum.kvnode.cli.admin.StatusWarnings;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.JsonLine;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.cli.shell.TextTable;
@@ -12,7 +11,6 @@ import dev.kvorum.kvnode.cli.status.StatusTables;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -25,27 +23,18 @@ import picocli.CommandLine.Mixin;
       "  kv local status",
       "  kv local status --json               one line a process; kv status --json has the rest"
     })
-final class LocalStatus implements Callable<Integer> {
+final class LocalStatus extends LocalCommand {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  private final DataOption data;
-  private final CommandEnvironment commandEnvironment;
-
   @Mixin private Output output;
-  @Mixin private HelpOption help;
 
   LocalStatus(DataOption data, CommandEnvironment commandEnvironment) {
-    this.data = data;
-    this.commandEnvironment = commandEnvironment;
+    super(data, commandEnvironment);
   }
 
   @Override
-  public Integer call() {
-    return LocalFileErrors.guard(data.folder().data(), this::print);
-  }
-
-  private ExitCode print() throws IOException {
+  ExitCode run() throws IOException {
     LocalCluster cluster = LocalCluster.in(data.folder());
     if (output.isJson()) {
       for (int number = 1; number <= cluster.nodes(); number++) {

@@ -14,7 +14,6 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.Durations;
 import dev.kvorum.kvnode.cli.shell.EndpointOptions;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
-import dev.kvorum.kvnode.cli.shell.HelpOption;
 import dev.kvorum.kvnode.cli.shell.RequestFailures;
 import dev.kvorum.kvnode.text.PrintableText;
 import dev.kvorum.kvnode.text.TtlText;
@@ -97,7 +96,6 @@ public final class Lock implements Callable<Integer> {
   private boolean leavesWorkers;
 
   @Mixin private EndpointOptions endpointOptions;
-  @Mixin private HelpOption help;
 
   public Lock(CommandEnvironment commandEnvironment) {
     this.commandEnvironment = commandEnvironment;

@@ -2,13 +2,21 @@ package dev.kvorum.kvnode.cli.shell;
 
 import dev.kvorum.client.Kvorum;
 import dev.kvorum.client.KvorumBuilder;
+import dev.kvorum.client.call.Attempt;
+import dev.kvorum.client.call.Call;
+import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.call.CredentialException;
 import dev.kvorum.client.call.PlainTransport;
+import dev.kvorum.client.call.Repetition;
+import dev.kvorum.client.call.RetryRules;
 import dev.kvorum.client.call.Transport;
 import dev.kvorum.client.call.TransportSettings;
+import dev.kvorum.client.http.AnswerReader;
 import dev.kvorum.client.http.Endpoint;
 import dev.kvorum.client.http.Endpoints;
+import dev.kvorum.client.http.Request;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -77,15 +85,25 @@ public final class EndpointOptions {
     }
   }
 
-  /** As {@link #client}, for a request that the Java client has no call for. */
-  public Transport transport(CommandEnvironment commandEnvironment) {
-    return new Transport(
-        new TransportSettings(
-            NODES.endpoints(endpoints, commandEnvironment),
-            Optional.empty(),
-            1,
-            TransportSettings.ATTEMPT_TIME,
-            true));
+  /** Sends a request that the Java client has no call for, and repeats it for up to some time. */
+  public <T> T send(
+      Request request,
+      Repetition repetition,
+      AnswerReader<T> reader,
+      Duration time,
+      CommandEnvironment commandEnvironment)
+      throws CallFailedException {
+    List<Endpoint> nodes = NODES.endpoints(endpoints, commandEnvironment);
+    var settings =
+        new TransportSettings(nodes, Optional.empty(), 1, TransportSettings.ATTEMPT_TIME, true);
+    try (var transport = new Transport(settings);
+        Call call = transport.begin(System.nanoTime() + time.toNanos())) {
+      Attempt<T> last = call.send(keyspace(), request, repetition, reader);
+      if (last.value().isEmpty()) {
+        throw new CallFailedException(last.failure().orElseThrow(), RetryRules.Step.NOT_DONE);
+      }
+      return last.value().get();
+    }
   }
 
   /** For a call with all its attempts. */

@@ -3,13 +3,15 @@ package dev.kvorum.kvnode.cli.shell;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.kvorum.client.Version;
+import dev.kvorum.kvnode.text.Base64Text;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -18,25 +20,11 @@ import java.util.Optional;
  */
 public final class JsonLine {
 
-  private final StringWriter text = new StringWriter();
-  private final JsonGenerator json;
-
-  public JsonLine() {
-    try {
-      json = new JsonFactory().createGenerator(text);
-      json.writeStartObject();
-    } catch (IOException impossible) {
-      throw new UncheckedIOException(impossible);
-    }
-  }
+  private final Map<String, Object> members = new LinkedHashMap<>();
 
   public JsonLine text(String name, String value) {
-    try {
-      json.writeStringField(name, value);
-      return this;
-    } catch (IOException impossible) {
-      throw new UncheckedIOException(impossible);
-    }
+    members.put(name, value);
+    return this;
   }
 
   public JsonLine text(String name, Optional<String> value) {
@@ -53,7 +41,7 @@ public final class JsonLine {
       return text(
           name, StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(value)).toString());
     } catch (CharacterCodingException binary) {
-      return text(name + "64", Base64.getUrlEncoder().withoutPadding().encodeToString(value));
+      return text(name + "64", Base64Text.of(value));
     }
   }
 
@@ -63,33 +51,27 @@ public final class JsonLine {
   }
 
   public JsonLine number(String name, Optional<Long> value) {
-    try {
-      if (value.isPresent()) {
-        json.writeNumberField(name, value.get());
-      }
-      return this;
-    } catch (IOException impossible) {
-      throw new UncheckedIOException(impossible);
-    }
+    value.ifPresent(present -> members.put(name, present));
+    return this;
   }
 
   /** Adds a member that is true. */
   public JsonLine flag(String name) {
-    try {
-      json.writeBooleanField(name, true);
-      return this;
-    } catch (IOException impossible) {
-      throw new UncheckedIOException(impossible);
-    }
+    members.put(name, true);
+    return this;
   }
 
   public String end() {
-    try {
+    var text = new StringWriter();
+    try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
+      json.writeStartObject();
+      for (Map.Entry<String, Object> member : members.entrySet()) {
+        json.writeObjectField(member.getKey(), member.getValue());
+      }
       json.writeEndObject();
-      json.close();
-      return text.toString();
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible);
     }
+    return text.toString();
   }
 }

@@ -84,8 +84,8 @@ public final class StatusTables {
         leads(status.nodeId(), view),
         status.storage().engine(),
         status.storage().sync(),
-        bytes(status.storage().walBytes()),
-        bytes(status.storage().freeBytes()),
+        SizeText.rounded(status.storage().walBytes()),
+        SizeText.rounded(status.storage().freeBytes()),
         status.nodeId());
   }
 
@@ -98,7 +98,7 @@ public final class StatusTables {
         "-",
         member.sync().isEmpty() ? "-" : member.sync(),
         "-",
-        member.freeBytes().isPresent() ? bytes(member.freeBytes().getAsLong()) : "-",
+        member.freeBytes().isPresent() ? SizeText.rounded(member.freeBytes().getAsLong()) : "-",
         member.id());
   }
 
@@ -183,9 +183,5 @@ public final class StatusTables {
             .filter(Predicate.not(String::isEmpty))
             .collect(Collectors.joining(", "));
     return all.isEmpty() ? "0" : all;
-  }
-
-  public static String bytes(long count) {
-    return SizeText.rounded(count);
   }
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kvorum.client.admin.StatusInfo;
 import dev.kvorum.client.http.Endpoint;
+import dev.kvorum.kvnode.text.SizeText;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -98,8 +99,8 @@ class StatusTablesTest {
 
   @Test
   void bytesHaveUnits() {
-    assertEquals("1023 B", StatusTables.bytes(1023));
-    assertEquals("1.0 KiB", StatusTables.bytes(1024));
-    assertEquals("92.2 MiB", StatusTables.bytes(96_650_000));
+    assertEquals("1023 B", SizeText.rounded(1023));
+    assertEquals("1.0 KiB", SizeText.rounded(1024));
+    assertEquals("92.2 MiB", SizeText.rounded(96_650_000));
   }
 }

@@ -165,7 +165,7 @@ class TidyTest {
   @Test
   void onlyTheTableOfRoutesSpellsOutAdminPaths() {
     assertEquals(
-        List.of("AdminRoutes.java", "CrossSiteFilter.java", "Upstream.java"),
+        List.of("AdminRoutes.java", "CrossSiteFilter.java"),
         sources("src/main/java").stream()
             .filter(source -> !source.fullPackageName().startsWith("dev.kvorum.chaos"))
             .filter(

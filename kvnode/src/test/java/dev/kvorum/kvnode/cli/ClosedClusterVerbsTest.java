@@ -13,7 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,16 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 class ClosedClusterVerbsTest {
 
   @TempDir private Path folder;
-  private ClosedServers servers;
+  @AutoClose private ClosedServers servers;
 
   @BeforeEach
   void start() throws IOException {
     servers = new ClosedServers(folder, AccessMode.ENFORCED);
-  }
-
-  @AfterEach
-  void stop() {
-    servers.close();
   }
 
   private Typed stranger() {

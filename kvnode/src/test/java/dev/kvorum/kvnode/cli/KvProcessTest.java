@@ -14,7 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,18 +24,13 @@ class KvProcessTest {
 
   private static final File FULL = new File("/dev/full");
 
-  private FakeKvServer store;
+  @AutoClose private FakeKvServer store;
 
   @TempDir private Path folder;
 
   @BeforeEach
   void start() throws IOException {
     store = new FakeKvServer();
-  }
-
-  @AfterEach
-  void stop() {
-    store.close();
   }
 
   private record Ended(int code, String err) {}

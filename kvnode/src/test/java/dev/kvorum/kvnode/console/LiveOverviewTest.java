@@ -6,7 +6,7 @@ import dev.kvorum.kvnode.process.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -17,12 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LiveOverviewTest {
 
   @RegisterExtension private final Browser browser = new Browser();
-  private ProcessCluster cluster;
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
+  @AutoClose private ProcessCluster cluster;
 
   @Test
   void theButtonsWorkAndKilledNodesAreSeenAlsoWithoutAMajority(@TempDir Path folder)

@@ -25,7 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,7 +54,7 @@ class CertificateExpiryProcessTest {
   private final List<String> written = new ArrayList<>();
   private final Watcher watcher = new Watcher();
   private KeyFiles files;
-  private ProcessCluster cluster;
+  @AutoClose private ProcessCluster cluster;
 
   @BeforeEach
   void start() throws IOException {
@@ -64,11 +64,6 @@ class CertificateExpiryProcessTest {
     cluster.awaitReady();
     cluster.awaitNewestLevel();
     SickCluster.kvAt(cluster.adminPort(0), "keyspaces create orders --history 1h --timeout=60s");
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
   }
 
   @Test

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,7 @@ class ClientWatchAndLockTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private static Path folder;
 
-  private static ProcessCluster cluster;
+  @AutoClose private static ProcessCluster cluster;
   private static String endpoints;
 
   @BeforeAll
@@ -53,11 +53,6 @@ class ClientWatchAndLockTest {
         IntStream.range(0, cluster.size())
             .mapToObj(node -> "http://127.0.0.1:" + cluster.clientPort(node))
             .collect(Collectors.joining(","));
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   private static Kvorum client() {

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,12 +34,7 @@ class DiskCopyProcessTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;
 
-  private ProcessCluster cluster;
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
+  @AutoClose private ProcessCluster cluster;
 
   @Test
   void aSnapshotFormsNoMajorityWithANodeThatHasMissedAWrite() throws Exception {

@@ -33,7 +33,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -51,12 +51,7 @@ class IncrementProcessTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;
 
-  private ProcessCluster cluster;
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-  }
+  @AutoClose private ProcessCluster cluster;
 
   @Test
   void eachPointOfABankHasItsSumAndAWatchHasEachTransfer() throws Exception {

@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,7 +54,7 @@ class JavaClientProcessTest {
   private static Path folder;
 
   private static KeyFiles files;
-  private static ProcessCluster cluster;
+  @AutoClose private static ProcessCluster cluster;
   private static Path token;
 
   @BeforeAll
@@ -70,11 +70,6 @@ class JavaClientProcessTest {
     administer("keyspaces create carts --mode leaderless");
     administer("users add app --grant default::read,write --grant carts::read,write");
     token = Files.writeString(folder.resolve("token"), administer("tokens create app"));
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   @Test

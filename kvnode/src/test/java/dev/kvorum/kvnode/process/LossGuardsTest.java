@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -51,12 +51,7 @@ class LossGuardsTest {
 
   private final Map<String, List<LostShard>> lost = new HashMap<>();
   @TempDir private Path folder;
-  private EmbeddedCluster cluster;
-
-  @AfterEach
-  void stop() throws IOException {
-    cluster.close();
-  }
+  @AutoClose private EmbeddedCluster cluster;
 
   @Test
   void noCommandDeletesACopyUnnoticedAndTheAdviceSavesTheSurvivors() throws Exception {

@@ -24,7 +24,7 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,18 +38,13 @@ class LostShardProcessTest {
   private static final String LOST = keyIn(2);
 
   @TempDir private Path folder;
-  private EmbeddedCluster cluster;
+  @AutoClose private EmbeddedCluster cluster;
 
   @BeforeEach
   void start() throws Exception {
     cluster = new EmbeddedCluster(folder, 3, Map.of("dead-after", "5s", "form-shards", "1"));
     cluster.startAll();
     cluster.await(Duration.ofSeconds(1), cluster::unrest);
-  }
-
-  @AfterEach
-  void stop() throws IOException {
-    cluster.close();
   }
 
   @Test

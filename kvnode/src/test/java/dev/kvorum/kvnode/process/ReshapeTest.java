@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -41,13 +41,8 @@ class ReshapeTest {
 
   private final SplittableRandom random = new SplittableRandom(SEED);
   private final Recorder recorder = new Recorder();
-  private ProcessCluster cluster;
+  @AutoClose private ProcessCluster cluster;
   private ConcurrentClients concurrentClients;
-
-  @AfterEach
-  void end() {
-    cluster.close();
-  }
 
   @ParameterizedTest
   @ValueSource(strings = {"rocksdb", "memory"})

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,18 +28,13 @@ class SurvivorProcessTest {
   private static final String GIVE_UP = " --give-up node3 --give-up node4";
 
   @TempDir private Path folder;
-  private EmbeddedCluster cluster;
+  @AutoClose private EmbeddedCluster cluster;
 
   @BeforeEach
   void start() throws Exception {
     cluster = new EmbeddedCluster(folder, 5, Map.of("dead-after", "5s", "form-shards", "5"));
     cluster.startAll();
     cluster.await(Duration.ofSeconds(1), cluster::unrest);
-  }
-
-  @AfterEach
-  void stop() throws IOException {
-    cluster.close();
   }
 
   @Test

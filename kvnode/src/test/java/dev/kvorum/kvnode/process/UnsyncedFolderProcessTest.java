@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(1800)
 class UnsyncedFolderProcessTest {
 
-  private static ProcessCluster cluster;
+  @AutoClose private static ProcessCluster cluster;
 
   @TempDir private Path scratch;
 
@@ -35,11 +35,6 @@ class UnsyncedFolderProcessTest {
     cluster = new ProcessCluster(folder, 1, "memory", List.of());
     cluster.awaitReady();
     cluster.awaitNewestLevel();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   @ParameterizedTest

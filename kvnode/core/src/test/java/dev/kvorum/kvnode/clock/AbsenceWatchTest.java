@@ -10,7 +10,7 @@ import dev.kvorum.kvnode.meta.map.ClusterMap;
 import dev.kvorum.kvnode.shard.replica.event.EventLog;
 import java.util.List;
 import java.util.OptionalLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,16 +21,11 @@ class AbsenceWatchTest {
   private final FakeClock clock = new FakeClock();
   private final AbsenceWatch watch = new AbsenceWatch(clock, () -> 0);
   private final EventLog events = new EventLog(clock, new ClusterMap());
-  private final CapturedLog logged = new CapturedLog(EventLog.class.getName());
+  @AutoClose private final CapturedLog logged = new CapturedLog(EventLog.class.getName());
 
   @BeforeEach
   void start() {
     run(5_000);
-  }
-
-  @AfterEach
-  void close() {
-    logged.close();
   }
 
   @ParameterizedTest

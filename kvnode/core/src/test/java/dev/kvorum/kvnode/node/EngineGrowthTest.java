@@ -24,7 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,7 @@ class EngineGrowthTest {
   private final HeapBudget heap = HeapBudget.ofHeap(54 * MIB);
   private final SplittableRandom random = new SplittableRandom(1);
   @TempDir private Path folder;
-  private Engines engines;
+  @AutoClose private Engines engines;
   private Engine engine;
 
   EngineGrowthTest(EngineKind kind) {
@@ -55,11 +55,6 @@ class EngineGrowthTest {
   void open() throws IOException {
     engines = new Engines(folder, 9 * MIB, 9 * MIB, heap, new NodeThreads());
     engine = engines.open(kind, 1);
-  }
-
-  @AfterEach
-  void close() {
-    engines.close();
   }
 
   @ParameterizedTest
@@ -105,7 +100,7 @@ class EngineGrowthTest {
       assertTrue(waits < 100, "is " + bytesIn(folder.toFile()));
       Thread.sleep(50);
     }
-    close();
+    engines.close();
     open();
     assertEquals(2, engine.appliedIndex());
     for (int i = 0; i < 800; i++) {

@@ -19,7 +19,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,7 @@ class EngineContractTest {
 
   private final EngineSubject kind;
   @TempDir private Path directory;
-  private EngineStore store;
+  @AutoClose private EngineStore store;
   private Engine engine;
 
   EngineContractTest(EngineSubject kind) {
@@ -48,11 +48,6 @@ class EngineContractTest {
   void openEngine() {
     store = kind.open(directory);
     engine = store.open(REPLICA);
-  }
-
-  @AfterEach
-  void closeStore() {
-    store.close();
   }
 
   @Test

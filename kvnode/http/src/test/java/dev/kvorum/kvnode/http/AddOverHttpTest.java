@@ -10,7 +10,7 @@ import dev.kvorum.kvnode.shard.machine.command.Condition;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,13 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Adds to a number, by PATCH and in batches. */
 class AddOverHttpTest {
 
-  private static final TestServers SERVERS = new TestServers();
+  @AutoClose private static final TestServers SERVERS = new TestServers();
   private static final FakeStore STORE = SERVERS.store;
-
-  @AfterAll
-  static void close() {
-    SERVERS.close();
-  }
 
   @BeforeEach
   void reset() {

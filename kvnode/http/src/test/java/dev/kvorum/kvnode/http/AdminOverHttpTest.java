@@ -13,7 +13,7 @@ import dev.kvorum.kvnode.shard.route.NodeControl.Transfer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,16 +22,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class AdminOverHttpTest {
 
-  private TestServers servers;
+  @AutoClose private TestServers servers;
 
   @BeforeEach
   void start() {
     servers = new TestServers(HttpOptions.onAnyPort().with(new HeapBudget(100 << 20)));
-  }
-
-  @AfterEach
-  void close() {
-    servers.close();
   }
 
   @Test

@@ -18,19 +18,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The table of routes against the node, the reference and the console. */
 class AdminRoutesTest {
-  private static final TestServers SERVERS = new TestServers();
-
-  @AfterAll
-  static void stop() {
-    SERVERS.close();
-  }
+  @AutoClose private static final TestServers SERVERS = new TestServers();
 
   static List<AdminRoute<?, ?>> routes() throws IllegalAccessException {
     List<AdminRoute<?, ?>> routes = new ArrayList<>();

@@ -12,7 +12,7 @@ import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,18 +21,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Batches whose lines are carried out together or not at all. */
 class AtomicBatchesTest {
 
-  private static final TestServers SERVERS = new TestServers();
+  @AutoClose private static final TestServers SERVERS = new TestServers();
   private static final String TWO_PARTITIONS =
       """
       {"key":"a","value":"x"}
 
       {"key":"b","value":"y"}
       """;
-
-  @AfterAll
-  static void close() {
-    SERVERS.close();
-  }
 
   @BeforeEach
   void fill() {

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +42,7 @@ class BackupsOverHttpTest {
       "{\"name\":\"%s\",\"replace\":%s,\"atMillis\":%d,\"highestVersion\":17,\"settings\":{}}";
 
   private final HttpOptions options = HttpOptions.onAnyPort();
-  private final TestServers servers = new TestServers(options);
+  @AutoClose private final TestServers servers = new TestServers(options);
 
   @BeforeEach
   void observeLeaders() {
@@ -57,11 +57,6 @@ class BackupsOverHttpTest {
                 List.of(),
                 List.of(),
                 List.of()));
-  }
-
-  @AfterEach
-  void close() {
-    servers.close();
   }
 
   @Test

@@ -7,7 +7,7 @@ import dev.kvorum.kvnode.http.RawConnection.Response;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -17,12 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Malformed and smuggled requests are refused, and the server keeps serving. */
 class BadInputTest {
 
-  private static final TestServers SERVERS = new TestServers();
-
-  @AfterAll
-  static void close() {
-    SERVERS.close();
-  }
+  @AutoClose private static final TestServers SERVERS = new TestServers();
 
   @ParameterizedTest(name = "{0}")
   @MethodSource

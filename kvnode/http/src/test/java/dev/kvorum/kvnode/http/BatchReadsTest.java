@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The store has two shards: for keys of even and of odd length. */
 class BatchReadsTest {
 
+  @AutoClose
   private final TestServers fake =
       new TestServers(
           new HttpLimits(
@@ -28,11 +29,6 @@ class BatchReadsTest {
               10_000,
               new HttpLimits.Concurrency(100, 1000, 3 << 20),
               HttpLimits.Timeouts.DEFAULT));
-
-  @AfterEach
-  void close() {
-    fake.close();
-  }
 
   @Test
   void readsOfOneShardAreOneGroupEvenIfTheyRepeatAKey() throws IOException {

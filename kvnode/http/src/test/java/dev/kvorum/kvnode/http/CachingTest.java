@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import java.io.IOException;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,16 +13,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Every response makes caches revalidate it before each use. */
 class CachingTest {
 
-  private static final TestServers SERVERS = new TestServers();
+  @AutoClose private static final TestServers SERVERS = new TestServers();
 
   @BeforeAll
   static void fill() throws IOException {
     SERVERS.client("PUT /kv/default/a", "v");
-  }
-
-  @AfterAll
-  static void close() {
-    SERVERS.close();
   }
 
   @ParameterizedTest

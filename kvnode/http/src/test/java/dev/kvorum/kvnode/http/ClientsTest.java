@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,15 +30,10 @@ class ClientsTest {
   private static final long TIMEOUT_SECONDS = 300;
   private static final Path NOTHING = Path.of("/dev/null");
 
-  private final TestServers servers = new TestServers();
+  @AutoClose private final TestServers servers = new TestServers();
   private final String url = "http://127.0.0.1:" + servers.servers.clientPort() + "/kv/default/";
 
   @TempDir private Path directory;
-
-  @AfterEach
-  void close() {
-    servers.close();
-  }
 
   @Test
   void curlSendsWhatItReads() throws Exception {

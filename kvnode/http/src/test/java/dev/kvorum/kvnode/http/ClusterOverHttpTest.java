@@ -31,7 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,18 +41,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Cluster administration against a fake meta that commits everything at once. */
 class ClusterOverHttpTest {
 
-  private TestServers servers;
+  @AutoClose private TestServers servers;
   private FakeCluster cluster;
 
   @BeforeEach
   void start() {
     servers = new TestServers();
     cluster = servers.cluster;
-  }
-
-  @AfterEach
-  void close() {
-    servers.close();
   }
 
   /** Sets the coordinator's view while operation 1 runs. */

@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,18 +24,13 @@ class CommandLinesTest {
 
   private static final long TIMEOUT_SECONDS = 300;
 
-  private final TestServers servers = new TestServers();
+  @AutoClose private final TestServers servers = new TestServers();
 
   @TempDir private Path directory;
 
   @BeforeEach
   void fill() throws IOException {
     servers.client("PUT /kv/default/a", "one");
-  }
-
-  @AfterEach
-  void close() {
-    servers.close();
   }
 
   @Test

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,13 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** {@code If-Match} and {@code If-None-Match} (RFC 9110 §13); the key has version 1. */
 class ConditionalRequestsTest {
 
-  private static final TestServers SERVERS = new TestServers();
+  @AutoClose private static final TestServers SERVERS = new TestServers();
   private static final FakeStore STORE = SERVERS.store;
-
-  @AfterAll
-  static void close() {
-    SERVERS.close();
-  }
 
   @BeforeEach
   void fill() throws IOException {

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** The requests of restores with conditions and records. */
@@ -23,12 +23,7 @@ class GuardedRestoresOverHttpTest {
   private static final String CLUSTER = "00000000-0000-0001-0000-000000000002";
   private static final String RUN = "'run':{'name':'drill','backup':'b-1','id':'%s'}";
 
-  private final TestServers servers = new TestServers(HttpOptions.onAnyPort());
-
-  @AfterEach
-  void close() {
-    servers.close();
-  }
+  @AutoClose private final TestServers servers = new TestServers(HttpOptions.onAnyPort());
 
   @Test
   void theCheckNamesEveryKeyspaceThatIsRefusedAndChangesNothing() throws IOException {

@@ -8,19 +8,14 @@ import dev.kvorum.kvnode.http.RawConnection.Response;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** HTTP/1.0, which health checks, old proxies and ApacheBench use. */
 class Http10Test {
 
-  private static final TestServers SERVERS = new TestServers();
-
-  @AfterAll
-  static void close() {
-    SERVERS.close();
-  }
+  @AutoClose private static final TestServers SERVERS = new TestServers();
 
   @BeforeEach
   void empty() {

@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.http.common.HttpLimits;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,13 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Batches with {@code format=json}. */
 class JsonBatchesTest {
 
-  private static final TestServers SERVERS = new TestServers();
+  @AutoClose private static final TestServers SERVERS = new TestServers();
   private static final String PUT = "{'key':'a','value':'x'}";
-
-  @AfterAll
-  static void close() {
-    SERVERS.close();
-  }
 
   @BeforeEach
   void clear() {

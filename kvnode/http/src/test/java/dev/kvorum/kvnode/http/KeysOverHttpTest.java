@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.http.RawConnection.Response;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,12 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The bytes of the key in the request line. Uses raw sockets, since clients normalise paths. */
 class KeysOverHttpTest {
 
-  private static final TestServers SERVERS = new TestServers();
-
-  @AfterAll
-  static void close() {
-    SERVERS.close();
-  }
+  @AutoClose private static final TestServers SERVERS = new TestServers();
 
   @BeforeEach
   void empty() {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,12 +24,7 @@ class KeyspaceRoomTest {
   private static final String RESTORE =
       "{\"name\":\"%s\",\"replace\":true,\"atMillis\":0,\"highestVersion\":1,\"settings\":{\"shards\":%d}}";
 
-  private final TestServers servers = new TestServers();
-
-  @AfterEach
-  void close() {
-    servers.close();
-  }
+  @AutoClose private final TestServers servers = new TestServers();
 
   @Test
   void shardsThatTheHeapsDoNotHoldAreRefusedWithTheNumbers() throws IOException {

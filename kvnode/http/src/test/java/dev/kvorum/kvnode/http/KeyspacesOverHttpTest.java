@@ -8,7 +8,7 @@ import dev.kvorum.kvnode.meta.KeyspaceStep.Purge;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.io.IOException;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,16 +16,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Keyspaces are made, changed, dropped and restored on the admin port. */
 class KeyspacesOverHttpTest {
-  private TestServers servers;
+  @AutoClose private TestServers servers;
 
   @BeforeEach
   void start() throws IOException {
     servers = new TestServers();
-  }
-
-  @AfterEach
-  void close() {
-    servers.close();
   }
 
   private String put(int status, String name, String body) throws IOException {

@@ -9,18 +9,13 @@ import dev.kvorum.kvnode.shard.machine.query.Consistency;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.io.IOException;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** The parameters {@code r} and {@code w}, and the answers of leaderless keyspaces. */
 class LeaderlessOverHttpTest {
 
-  private final TestServers servers = new TestServers();
-
-  @AfterEach
-  void close() {
-    servers.close();
-  }
+  @AutoClose private final TestServers servers = new TestServers();
 
   @Test
   void aWriteWaitsForAMajorityUnlessOneReplicaIsAskedFor() throws IOException {

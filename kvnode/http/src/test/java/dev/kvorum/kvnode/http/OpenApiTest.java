@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class OpenApiTest {
 
-  private static final TestServers SERVERS = new TestServers();
+  @AutoClose private static final TestServers SERVERS = new TestServers();
 
   /** It changes the meaning of a path. */
   private static final Set<String> PARAMETERS_LEFT_OUT = Set.of("key64");
@@ -52,11 +52,6 @@ class OpenApiTest {
   @BeforeAll
   static void fetch() throws IOException {
     document = Json.parse(SERVERS.client("GET /openapi.json").body());
-  }
-
-  @AfterAll
-  static void close() {
-    SERVERS.close();
   }
 
   @Test

@@ -33,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.zip.GZIPInputStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,13 +42,8 @@ class OverviewOverHttpTest {
 
   private static final long THIRD = 101;
 
-  private final TestServers servers = new TestServers();
+  @AutoClose private final TestServers servers = new TestServers();
   private final FakeOverviewSource source = servers.cluster.overview;
-
-  @AfterEach
-  void close() {
-    servers.close();
-  }
 
   @Test
   void theOverviewHasTheGoldenForm() throws IOException {

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,13 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PointRequestsTest {
 
-  private static final TestServers SERVERS = new TestServers();
+  @AutoClose private static final TestServers SERVERS = new TestServers();
   private static final FakeStore STORE = SERVERS.store;
-
-  @AfterAll
-  static void close() {
-    SERVERS.close();
-  }
 
   @BeforeEach
   void empty() {

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,13 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RangeDeletionOverHttpTest {
 
-  private static final TestServers SERVERS = new TestServers();
+  @AutoClose private static final TestServers SERVERS = new TestServers();
   private static final String ALL = "a b/1 b/2 b/33 c ÿ";
-
-  @AfterAll
-  static void close() {
-    SERVERS.close();
-  }
 
   @BeforeEach
   void fill() {

@@ -5,24 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
 import java.io.IOException;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RoutesTest {
-  private static final TestServers SERVERS = new TestServers();
+  @AutoClose private static final TestServers SERVERS = new TestServers();
   private static final String ROWS =
       """
       {"cluster":"demo","node":"7","mode":"raft","defaultTtlMs":60000}
       {"shard":1,"hashFrom":0,"hashTo":2147483648,"leader":"17446744073709551615","term":5}
       {"shard":2,"hashFrom":2147483648,"hashTo":4294967296}
       """;
-
-  @AfterAll
-  static void close() {
-    SERVERS.close();
-  }
 
   @Test
   void theyNameTheNodeAndTheLeadersThatItKnows() throws IOException {

@@ -22,7 +22,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,13 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ScanOverHttpTest {
 
-  private static final TestServers SERVERS = new TestServers();
+  @AutoClose private static final TestServers SERVERS = new TestServers();
   private static final ObjectMapper JSON = new ObjectMapper();
-
-  @AfterAll
-  static void close() {
-    SERVERS.close();
-  }
 
   @BeforeEach
   void fill() {

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,12 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Scans without values, by folder, as counts and as one JSON document. */
 class ScanShapesOverHttpTest {
 
-  private static final TestServers SERVERS = new TestServers();
-
-  @AfterAll
-  static void close() {
-    SERVERS.close();
-  }
+  @AutoClose private static final TestServers SERVERS = new TestServers();
 
   @BeforeEach
   void fill() {

@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,18 +42,13 @@ class TracingOverHttpTest {
   private static final String TOTAL = "total;dur=[0-9]+[.][0-9]{3}";
   private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
   private static final Duration NEVER = Duration.ofDays(1);
-  private static final TestServers SERVERS = new TestServers();
+  @AutoClose private static final TestServers SERVERS = new TestServers();
 
   private final ClusterMap map = new ClusterMap();
   private final EventLog events = new EventLog(new FakeClock(), map);
 
   /** For each write, whether it was traced. */
   private final List<Boolean> traced = new CopyOnWriteArrayList<>();
-
-  @AfterAll
-  static void close() {
-    SERVERS.close();
-  }
 
   @ParameterizedTest
   @CsvSource(

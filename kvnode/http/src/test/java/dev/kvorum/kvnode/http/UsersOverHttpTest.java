@@ -21,7 +21,7 @@ import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,13 +33,8 @@ class UsersOverHttpTest {
   private static final String RIGHTS =
       "{\"grants\":[{\"keyspace\":\"default\",\"prefix\":\"orders/\",\"may\":[\"read\",\"write\"]}],\"admin\":\"view\"}";
 
-  private final TestServers servers = new TestServers();
+  @AutoClose private final TestServers servers = new TestServers();
   private final FakeCluster cluster = servers.cluster;
-
-  @AfterEach
-  void close() {
-    servers.close();
-  }
 
   @Test
   void amongConflictingDatesOnlyATokenWithoutALifetimeIsCreated() throws IOException {

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,17 +21,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A read may ask for a content type that no browser runs. */
 class ValueTypesTest {
 
-  private static final TestServers SERVERS = new TestServers();
+  @AutoClose private static final TestServers SERVERS = new TestServers();
   private static final String VALUE = "<html>hello</html>";
 
   @BeforeAll
   static void fill() throws IOException {
     SERVERS.client("PUT /kv/default/a\r\nContent-Type: text/html", VALUE);
-  }
-
-  @AfterAll
-  static void close() {
-    SERVERS.close();
   }
 
   @ParameterizedTest

@@ -19,7 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,14 +28,9 @@ class WatchOverHttpTest {
   private static final long NOW = 100;
   private static final String RESUMABLE = "\r\nPrefer: resumable-list";
 
-  private final TestServers servers = new TestServers();
+  @AutoClose private final TestServers servers = new TestServers();
   private final Queue<ChangesRequest> requests = new ConcurrentLinkedQueue<>();
   private final Queue<ChangesResult> results = new ConcurrentLinkedQueue<>();
-
-  @AfterEach
-  void close() {
-    servers.close();
-  }
 
   /** The shard is at version 100; waiting requests get the results in order, then nothing new. */
   private void serve(ChangesResult... inOrder) {

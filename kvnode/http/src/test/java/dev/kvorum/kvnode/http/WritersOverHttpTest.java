@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The parameter {@code writer}. */
 class WritersOverHttpTest {
 
-  private static final TestServers SERVERS = new TestServers();
+  @AutoClose private static final TestServers SERVERS = new TestServers();
   private static final FakeStore STORE = SERVERS.store;
   private static final String ID = "AAAAAAAAAAH__________g";
   private static final String WRITER = "writer=" + ID + ".9223372036854775807";
@@ -39,11 +39,6 @@ class WritersOverHttpTest {
           "DELETE /kv/default/a?",
           "POST /kv/default?atomic=true&",
           "POST /kv/default?");
-
-  @AfterAll
-  static void close() {
-    SERVERS.close();
-  }
 
   @BeforeEach
   void reset() {

@@ -15,7 +15,7 @@ import dev.kvorum.kvnode.meta.nodes.NodeState;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,16 +27,11 @@ class ClusterVerbsTest {
   private static final OperationImpact RECEIPT =
       new OperationImpact(1_700_000_000_000L, 1234, 0, 17, 3 << 20);
 
-  private TestServers servers;
+  @AutoClose private TestServers servers;
 
   @BeforeEach
   void start() {
     servers = new TestServers();
-  }
-
-  @AfterEach
-  void stop() {
-    servers.close();
   }
 
   private Typed run(int code, String... words) {

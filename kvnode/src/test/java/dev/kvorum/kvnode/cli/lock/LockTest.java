@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
@@ -42,18 +42,13 @@ class LockTest {
   private static final String STUBBORN =
       "trap '' TERM; echo $$ > pid.new; mv pid.new pid; while :; do sleep 0.1; done";
 
-  private FakeKvServer store;
+  @AutoClose private FakeKvServer store;
 
   @TempDir private Path folder;
 
   @BeforeEach
   void start() throws IOException {
     store = new FakeKvServer();
-  }
-
-  @AfterEach
-  void stop() {
-    store.close();
   }
 
   private Typed typed() {

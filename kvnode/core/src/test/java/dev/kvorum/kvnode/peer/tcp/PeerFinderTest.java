@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class PeerFinderTest {
@@ -25,7 +25,7 @@ class PeerFinderTest {
 
   private final Map<PeerAddress, PeerIdentity> there = new HashMap<>();
   private final Map<Long, PeerAddress> found = new HashMap<>();
-  private final CapturedLog log = new CapturedLog(PeerFinder.class.getName());
+  @AutoClose private final CapturedLog log = new CapturedLog(PeerFinder.class.getName());
   private final PeerFinder peerFinder =
       new PeerFinder(
           new LocalNode(
@@ -44,11 +44,6 @@ class PeerFinderTest {
           () -> List.of(ONE, TWO),
           _ -> true,
           found::put);
-
-  @AfterEach
-  void closeLog() {
-    log.close();
-  }
 
   @Test
   void eachPlaceOfAnotherClusterIsLoggedOnce() {

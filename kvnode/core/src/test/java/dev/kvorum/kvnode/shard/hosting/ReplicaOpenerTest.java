@@ -30,7 +30,7 @@ import dev.kvorum.kvnode.shard.replica.event.EventLog;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,12 +41,7 @@ class ReplicaOpenerTest {
   private static final long FOUNDING = dev.kvorum.kvnode.raft.LogPosition.FOUNDING.index();
 
   @TempDir private Path folder;
-  private TestGroup group;
-
-  @AfterEach
-  void close() {
-    group.close();
-  }
+  @AutoClose private TestGroup group;
 
   /**
    * At any point: before, during and after the compaction of the log, with the engine at the log's

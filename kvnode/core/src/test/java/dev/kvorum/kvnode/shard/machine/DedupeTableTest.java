@@ -24,7 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,7 @@ class DedupeTableTest {
 
   private static final long KEPT_MILLIS = 10 * 60 * 1000;
 
-  private OpenEngines engines;
+  @AutoClose private OpenEngines engines;
   private KeyValueMachine machine;
   private ScriptedLog scriptedLog;
 
@@ -44,11 +44,6 @@ class DedupeTableTest {
     engines = new OpenEngines(folder);
     machine = ScriptedLog.machine(engines.open(EngineUnderTest.MEMORY));
     scriptedLog = new ScriptedLog(machine);
-  }
-
-  @AfterEach
-  void closeEngines() {
-    engines.close();
   }
 
   @Test

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,18 +29,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** From the first cleanup in a shard's log on, no row of the expiry index outlives its key. */
 class ExpiryIndexMigrationTest {
   private static final long MONTH = Duration.ofDays(30).toMillis();
-  private OpenEngines engines;
+  @AutoClose private OpenEngines engines;
   private KeyValueMachine machine;
   private ScriptedLog log;
 
   @BeforeEach
   void begin(@TempDir Path folder) {
     engines = new OpenEngines(folder);
-  }
-
-  @AfterEach
-  void close() {
-    engines.close();
   }
 
   @ParameterizedTest

@@ -36,7 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Keys with a TTL: by the shard's own time they end, and only by it. */
 class ExpiryTest {
 
-  private OpenEngines engines;
+  @AutoClose private OpenEngines engines;
   private KeyValueMachine machine;
   private ScriptedLog log;
 
@@ -53,11 +53,6 @@ class ExpiryTest {
     engines = new OpenEngines(folder);
     machine = ScriptedLog.machine(engines.open(EngineUnderTest.MEMORY));
     log = new ScriptedLog(machine);
-  }
-
-  @AfterEach
-  void close() {
-    engines.close();
   }
 
   @Test

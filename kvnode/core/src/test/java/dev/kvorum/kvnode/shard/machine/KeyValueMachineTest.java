@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +39,7 @@ class KeyValueMachineTest {
   private static final Outcome.OfWrite FAILED_ON_NOTHING =
       new Outcome.PreconditionFailed(OptionalLong.empty());
 
-  private OpenEngines engines;
+  @AutoClose private OpenEngines engines;
   private KeyValueMachine machine;
   private ScriptedLog scriptedLog;
 
@@ -48,11 +48,6 @@ class KeyValueMachineTest {
     engines = new OpenEngines(folder);
     machine = ScriptedLog.machine(engines.open(EngineUnderTest.MEMORY));
     scriptedLog = new ScriptedLog(machine);
-  }
-
-  @AfterEach
-  void closeEngines() {
-    engines.close();
   }
 
   @Test

@@ -67,7 +67,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,7 +79,7 @@ class LockingTest {
   private static final int ROOM = Transaction.VALUE_BYTES_MAX;
   private static final Outcome LOCKED = new Outcome.Locked();
 
-  private OpenEngines engines;
+  @AutoClose private OpenEngines engines;
   private KeyValueMachine machine;
   private ScriptedLog log;
 
@@ -92,11 +92,6 @@ class LockingTest {
   private void use(EngineUnderTest engine) {
     machine = ScriptedLog.machine(engines.open(engine));
     log = new ScriptedLog(machine);
-  }
-
-  @AfterEach
-  void close() {
-    engines.close();
   }
 
   @ParameterizedTest

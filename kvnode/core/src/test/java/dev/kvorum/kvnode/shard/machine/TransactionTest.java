@@ -26,14 +26,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TransactionTest {
 
-  private OpenEngines engines;
+  @AutoClose private OpenEngines engines;
   private KeyValueMachine machine;
   private ScriptedLog log;
 
@@ -42,11 +42,6 @@ class TransactionTest {
     engines = new OpenEngines(folder);
     machine = ScriptedLog.machine(engines.open(EngineUnderTest.MEMORY));
     log = new ScriptedLog(machine);
-  }
-
-  @AfterEach
-  void close() {
-    engines.close();
   }
 
   @Test

@@ -29,19 +29,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RaftReplicaTest {
 
   @TempDir private Path folder;
-  private TestGroup group;
-
-  @AfterEach
-  void close() {
-    group.close();
-  }
+  @AutoClose private TestGroup group;
 
   @Test
   void aReadThatCameDuringARoundIsProvenWithoutWaitingForATick() {

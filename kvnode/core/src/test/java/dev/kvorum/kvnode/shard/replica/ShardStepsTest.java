@@ -21,7 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,13 +35,8 @@ class ShardStepsTest {
   private static final WriteResult MOVED = new WriteResult.KeyNotInShard();
 
   @TempDir private Path folder;
-  private TestGroup group;
+  @AutoClose private TestGroup group;
   private final LineageModel lineageModel = new LineageModel();
-
-  @AfterEach
-  void close() {
-    group.close();
-  }
 
   @Test
   void aSplitIsDecidedInTheOrderOfTheLogOnEveryReplica() {

@@ -9,7 +9,7 @@ import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A delay shows in its own stage of a write, and in no other. */
 class WriteStagesTest {
 
-  private TestGroup group;
+  @AutoClose private TestGroup group;
   private TestGroup.Member leader;
   private List<TestGroup.Member> followers;
 
@@ -27,11 +27,6 @@ class WriteStagesTest {
     leader = group.leader();
     followers = group.members.stream().filter(member -> member != leader).toList();
     group.write(leader, put("first", ""));
-  }
-
-  @AfterEach
-  void close() {
-    group.close();
   }
 
   @Test

@@ -41,7 +41,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,12 +54,7 @@ class LocalShardTest {
       new Outcome.Found(bytes("v"), 1, OptionalLong.empty());
 
   @TempDir private Path folder;
-  private TestGroup group;
-
-  @AfterEach
-  void close() {
-    group.close();
-  }
+  @AutoClose private TestGroup group;
 
   @Test
   void aLeaseReadNeedsNoRound() {

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +33,7 @@ class TracedForwardTest {
   private static final byte[] MISSING =
       ReplyCodec.encode(new Outcome.Missing(OptionalLong.empty()));
 
-  private TestGroup group;
+  @AutoClose private TestGroup group;
   private ForwardHandler handler;
   private RequestTrace trace;
   private NodeContext here;
@@ -48,11 +48,6 @@ class TracedForwardTest {
     handler = new ForwardHandler(local, group.map, Set.of(), _ -> true, group.clock, Runnable::run);
     trace = new RequestTrace(group.clock);
     here = new NodeContext(999, group.map, local, new FakePeers(), group.clock);
-  }
-
-  @AfterEach
-  void close() {
-    group.close();
   }
 
   @Test

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +36,7 @@ class OrphanedKeySweeperTest {
 
   private final EngineUnderTest kind;
   @TempDir private Path directory;
-  private EngineStore store;
+  @AutoClose private EngineStore store;
   private Engine raw;
   private TransferringEngine engine;
 
@@ -53,11 +53,6 @@ class OrphanedKeySweeperTest {
       batch.put(key(key), key(key));
     }
     engine.apply(batch);
-  }
-
-  @AfterEach
-  void close() {
-    store.close();
   }
 
   @Test

@@ -18,22 +18,17 @@ import dev.kvorum.kvnode.shard.route.TransactionStats.OldestLock;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class MetricsOverHttpTest {
 
-  private TestServers servers;
+  @AutoClose private TestServers servers;
 
   @BeforeEach
   void start() {
     servers = new TestServers();
-  }
-
-  @AfterEach
-  void close() {
-    servers.close();
   }
 
   @Test

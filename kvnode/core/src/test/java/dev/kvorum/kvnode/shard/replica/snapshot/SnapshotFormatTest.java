@@ -30,7 +30,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,7 +41,7 @@ class SnapshotFormatTest {
       new SnapshotMark(new LogPosition(5, 3), Membership.of(List.of(1L, 2L, 3L), List.of(4L), 1));
 
   private final SimDisk disk = new SimDisk(1);
-  private OpenEngines engines;
+  @AutoClose private OpenEngines engines;
   private Engine engine;
 
   @BeforeEach
@@ -50,11 +50,6 @@ class SnapshotFormatTest {
     engine = engines.open(EngineUnderTest.MEMORY);
     new ScriptedLog(ScriptedLog.machine(engine))
         .applyAll(put("a", "1"), put("b", ""), put("c", "333"));
-  }
-
-  @AfterEach
-  void closeEngines() {
-    engines.close();
   }
 
   @Test

@@ -12,7 +12,7 @@ import dev.kvorum.kvnode.raft.Message.SnapshotId;
 import dev.kvorum.kvnode.shard.replica.TestGroup;
 import dev.kvorum.kvnode.shard.replica.TestGroup.Member;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +25,7 @@ class SnapshotResumptionTest {
 
   private static final SnapshotId FIRST = new SnapshotId(7, new LogPosition(900, 5));
 
-  private TestGroup group;
+  @AutoClose private TestGroup group;
   private Member receiver;
   private long leader;
   private long third;
@@ -46,11 +46,6 @@ class SnapshotResumptionTest {
             .id();
     group.delivers = _ -> false;
     assertEquals(100, wantedAfter(leader, 50, FIRST, 0));
-  }
-
-  @AfterEach
-  void close() {
-    group.close();
   }
 
   @Test

@@ -42,7 +42,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,7 +58,7 @@ class SnapshotRoomTest {
   private static final SnapshotMark MARK =
       new SnapshotMark(new LogPosition(5, 1), Membership.of(7L));
 
-  private TestGroup group;
+  @AutoClose private TestGroup group;
   private Member leader;
   private Member behind;
 
@@ -91,11 +91,6 @@ class SnapshotRoomTest {
       group.write(leader, put("key-" + i % 50, "-".repeat(100)));
     }
     group.sent.clear();
-  }
-
-  @AfterEach
-  void close() {
-    group.close();
   }
 
   @Test

@@ -22,9 +22,7 @@ class LiveOverviewTest {
   @Test
   void theButtonsWorkAndKilledNodesAreSeenAlsoWithoutAMajority(@TempDir Path folder)
       throws IOException, InterruptedException {
-    cluster = new ProcessCluster(folder, 3, "rocksdb", List.of());
-    cluster.awaitReady();
-    cluster.awaitNewestLevel();
+    cluster = ProcessCluster.ready(folder, 3);
     browser.allowInLog("status of (409|503)");
     browser.open("http://127.0.0.1:" + cluster.adminPort(0) + "/console/#/overview?shard=1");
     browser.awaitText("All 3 nodes answer");

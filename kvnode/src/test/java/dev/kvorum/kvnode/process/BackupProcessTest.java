@@ -38,7 +38,7 @@ class BackupProcessTest {
 
   @Test
   void everyEngineIsRestoredToEveryEngine() throws Exception {
-    try (var cluster = start("nodes", 3)) {
+    try (var cluster = ProcessCluster.ready(folder.resolve("nodes"), 3)) {
       for (String engine : ENGINES) {
         kv(
             cluster,
@@ -90,7 +90,7 @@ class BackupProcessTest {
 
   @Test
   void aReplacementWarnsThatItFreesHeldLocks() throws Exception {
-    try (var cluster = start("nodes", 1)) {
+    try (var cluster = ProcessCluster.ready(folder.resolve("nodes"), 1)) {
       kv(cluster, "backup", "create", "--to", backups());
       kv(cluster, "put", "job", "first", "--if-absent", "--ttl=1h");
       String err =
@@ -102,7 +102,7 @@ class BackupProcessTest {
 
   @Test
   void everyWriteDuringAReplacementIsInTheOldKeyspaceOrTheNewOne() throws Exception {
-    try (var cluster = start("nodes", 3);
+    try (var cluster = ProcessCluster.ready(folder.resolve("nodes"), 3);
         var writers = new KeyWriters(cluster, 4)) {
       ProcessCluster.await("some writes", () -> writers.written() > 50);
       Set<String> before = Set.copyOf(writers.acknowledged());
@@ -129,7 +129,7 @@ class BackupProcessTest {
   void theDiskOfOneKilledNodeIsSalvagedAndStaysAsItIs() throws Exception {
     Set<String> acknowledged;
     Path data;
-    try (var cluster = start("old", 3);
+    try (var cluster = ProcessCluster.ready(folder.resolve("old"), 3);
         var writers = new KeyWriters(cluster, 4)) {
       data = cluster.data(2);
       assertFails(cluster, 3, "stop it first", salvage(data));
@@ -142,7 +142,7 @@ class BackupProcessTest {
       acknowledged = Set.copyOf(writers.acknowledged());
     }
     Map<Path, String> files = files(data);
-    try (var cluster = start("new", 1)) {
+    try (var cluster = ProcessCluster.ready(folder.resolve("new"), 1)) {
       kv(cluster, salvage(data));
       assertEquals(files, files(data));
       assertEquals(Map.of(), files(folder.resolve("scratch")));
@@ -155,7 +155,7 @@ class BackupProcessTest {
   @ParameterizedTest
   @ValueSource(strings = {"create", "create --incremental"})
   void aDiskThatIsOlderThanTheLastBackupIsNotTheLatest(String create) throws Exception {
-    try (var cluster = start("nodes", 3)) {
+    try (var cluster = ProcessCluster.ready(folder.resolve("nodes"), 3)) {
       kv(cluster, "keyspaces", "set", "default", "--history=1h", "--history-keeps=renewals");
       kv(cluster, "keyspaces", "create", "gone", "--shards", "1");
       kv(cluster, "keyspaces", "drop", "gone", "--yes");
@@ -198,7 +198,7 @@ class BackupProcessTest {
     Path never = Files.createDirectory(folder.resolve("never"));
     DataDirectory.open(never).close();
     Path blank = Files.createDirectory(folder.resolve("blank"));
-    try (var cluster = start("old", 1)) {
+    try (var cluster = ProcessCluster.ready(folder.resolve("old"), 1)) {
       cluster.killAll();
       for (Path empty : List.of(never, blank, folder.resolve("missing"))) {
         assertFails(cluster, 3, "can't be salvaged", salvage(empty));
@@ -226,12 +226,12 @@ class BackupProcessTest {
   @Test
   void aSalvageThatLacksShardsIsRefusedForGoodUnlessItMayBeIncomplete() throws Exception {
     Path data;
-    try (var cluster = start("old", 3)) {
+    try (var cluster = ProcessCluster.ready(folder.resolve("old"), 3)) {
       kv(cluster, "keyspaces", "create", "thin", "--shards", "4", "--replicas", "1");
       data = cluster.data(2);
       cluster.killAll();
     }
-    try (var cluster = start("new", 1)) {
+    try (var cluster = ProcessCluster.ready(folder.resolve("new"), 1)) {
       String id = kv(cluster, salvage(data)).split(" ", -1)[1];
       String list = kv(cluster, ("backup list --in " + backups()).split(" "));
       assertTrue(
@@ -261,15 +261,6 @@ class BackupProcessTest {
             Stream.of("backup", "salvage", "--data=" + data, scratch, "--to=" + backups()),
             Stream.of(options))
         .toArray(String[]::new);
-  }
-
-  private ProcessCluster start(String name, int nodes) throws IOException {
-    var cluster =
-        new ProcessCluster(
-            Files.createDirectory(folder.resolve(name)), nodes, "rocksdb", List.of());
-    cluster.awaitReady();
-    cluster.awaitNewestLevel();
-    return cluster;
   }
 
   /** Keys and values of all bytes, the largest of both, and a key with a TTL. */

@@ -45,9 +45,7 @@ class ClientWatchAndLockTest {
 
   @BeforeAll
   static void start() throws IOException {
-    cluster = new ProcessCluster(folder, 3, "rocksdb", List.of());
-    cluster.awaitReady();
-    cluster.awaitNewestLevel();
+    cluster = ProcessCluster.ready(folder, 3);
     cluster.admin(0, "PUT", "/admin/keyspaces/default", "{\"history\":\"1h\"}");
     endpoints =
         IntStream.range(0, cluster.size())

@@ -5,13 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -159,11 +156,8 @@ class ClocksProcessTest {
   }
 
   private boolean isSafeToStop() {
-    try (var http = new RawHttp(cluster.nodes.adminPort(0), 60_000)) {
-      return http.send("GET", "/admin/safe-to-stop", Map.of(), "").status() == 200;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return RawHttp.once(cluster.nodes.adminPort(0), "GET", "/admin/safe-to-stop", "").status()
+        == 200;
   }
 
   private void awaitOutage(String length) {

@@ -43,10 +43,8 @@ class ComparisonProcessTest {
 
   @Test
   void oneChangedValueIsFoundNamedAndRepaired() throws Exception {
-    try (var nodes = new ProcessCluster(folder, 3, "rocksdb", List.of())) {
+    try (var nodes = ProcessCluster.ready(folder, 3)) {
       cluster = nodes;
-      cluster.awaitReady();
-      cluster.awaitNewestLevel();
       engines.forEach(this::createKeyspace);
       ProcessCluster.await("the children to have their own data", this::isSettled);
       kv(0, "shards", "compare");

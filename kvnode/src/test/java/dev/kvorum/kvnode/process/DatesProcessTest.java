@@ -8,13 +8,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.kvnode.cli.Typed;
 import dev.kvorum.kvnode.powerloss.Preload;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -250,11 +248,7 @@ class DatesProcessTest {
   private static RawHttp.Answer send(
       ProcessCluster cluster, int node, String method, String path, String body) {
     String target = "/kv/" + path + (path.contains("?") ? "&" : "?") + "timeout=30s";
-    try (var http = new RawHttp(cluster.clientPort(node), 40_000)) {
-      RawHttp.Answer answer = http.send(method, target, Map.of(), body);
-      return method.equals("GET") && answer.status() == 404 ? answer : PatientHttp.answered(answer);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    RawHttp.Answer answer = RawHttp.once(cluster.clientPort(node), method, target, body);
+    return method.equals("GET") && answer.status() == 404 ? answer : PatientHttp.answered(answer);
   }
 }

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -217,11 +216,7 @@ class DiskCopyProcessTest {
   }
 
   private int statusOf(int node, String keyAndQuery) {
-    try (var http = new RawHttp(cluster.clientPort(node), 60_000)) {
-      return http.send("GET", "/kv/default/" + keyAndQuery, Map.of(), "").status();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return RawHttp.once(cluster.clientPort(node), "GET", "/kv/default/" + keyAndQuery, "").status();
   }
 
   private String detailOf(int node) {

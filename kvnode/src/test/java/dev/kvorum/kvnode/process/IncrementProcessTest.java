@@ -238,11 +238,7 @@ class IncrementProcessTest {
   }
 
   private void start(int nodes) throws IOException {
-    cluster =
-        new ProcessCluster(
-            Files.createDirectory(folder.resolve("nodes")), nodes, "rocksdb", List.of());
-    cluster.awaitReady();
-    cluster.awaitNewestLevel();
+    cluster = ProcessCluster.ready(folder.resolve("nodes"), nodes);
   }
 
   private Kvorum client() {

@@ -20,8 +20,6 @@ import dev.kvorum.kvnode.cli.Typed;
 import dev.kvorum.kvnode.tls.KeyFiles;
 import dev.kvorum.kvnode.tls.TestCa;
 import java.io.File;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -134,17 +132,13 @@ class JavaClientProcessTest {
   private static double batches() {
     double sum = 0;
     for (int node = 0; node < NODES; node++) {
-      try (RawHttp http = new RawHttp(cluster.adminPort(node), 60_000)) {
-        sum +=
-            http.send("GET", "/metrics", Map.of(), "")
-                .body()
-                .lines()
-                .filter(line -> line.matches(".*_count.*operation=\"batch\".*"))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-                .sum();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      sum +=
+          RawHttp.once(cluster.adminPort(node), "GET", "/metrics", "")
+              .body()
+              .lines()
+              .filter(line -> line.matches(".*_count.*operation=\"batch\".*"))
+              .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+              .sum();
     }
     return sum;
   }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.Await;
 import dev.kvorum.kvnode.FreePorts;
 import dev.kvorum.kvnode.config.ConfigReader;
 import dev.kvorum.kvnode.engine.EngineKind;
@@ -16,13 +17,10 @@ import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +39,6 @@ class KubernetesNodesTest {
   /** A system property that the client reads outside of a pod. */
   private static final String SERVER = "kubernetes.master";
 
-  private static final Duration DEADLINE = Duration.ofMinutes(5);
   private static final UUID CLUSTER = new UUID(3, 4);
 
   @TempDir private Path folder;
@@ -84,7 +81,7 @@ class KubernetesNodesTest {
     start(3, "127.0.1.4");
     awaitReady();
     assertEquals(CLUSTER.toString(), status(3).clusterId().orElseThrow());
-    await("the others know it", () -> ordinals(0).equals(List.of(0, 1, 2, 3)));
+    Await.until("the others know it", () -> ordinals(0).equals(List.of(0, 1, 2, 3)));
   }
 
   @Test
@@ -110,7 +107,8 @@ class KubernetesNodesTest {
     kubernetes.record(recordOf(0, 1, 2));
     awaitReady();
     // Otherwise a node that stops now has only the record's addresses on disk, which are wrong.
-    await("all know where all are", () -> nodes.keySet().stream().allMatch(this::knowsAddresses));
+    Await.until(
+        "all know where all are", () -> nodes.keySet().stream().allMatch(this::knowsAddresses));
     kubernetes.close();
     stopAll();
     for (int node = 0; node < 3; node++) {
@@ -133,7 +131,7 @@ class KubernetesNodesTest {
     kubernetes.record(recordOf(another, 3));
     awaitReady();
     start(0, "127.0.1.1");
-    await("it complains", () -> status(0).detail().contains(another.toString()));
+    Await.until("it complains", () -> status(0).detail().contains(another.toString()));
     assertEquals(Phase.STARTING, status(0).phase());
     assertEquals(CLUSTER.toString(), status(0).clusterId().orElseThrow());
   }
@@ -195,16 +193,8 @@ class KubernetesNodesTest {
   }
 
   private void awaitReady() {
-    await(
+    Await.until(
         "all are ready",
         () -> nodes.keySet().stream().allMatch(node -> status(node).phase() == Phase.READY));
-  }
-
-  private static void await(String claim, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + DEADLINE.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() < deadline, () -> "has not come true: " + claim);
-      LockSupport.parkNanos(5_000_000);
-    }
   }
 }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -32,12 +31,8 @@ class LeaderlessBackupProcessTest {
   /** Node 2 misses writes and deletions, and then makes the backup with only one other node. */
   @Test
   void aBackupHasAllAcknowledgedWritesWhileANodeIsDown() throws Exception {
-    try (var nodes =
-        new ProcessCluster(
-            Files.createDirectory(folder.resolve("nodes")), 3, "rocksdb", List.of())) {
+    try (var nodes = ProcessCluster.ready(folder.resolve("nodes"), 3)) {
       cluster = nodes;
-      cluster.awaitReady();
-      cluster.awaitNewestLevel();
       for (String engine : ENGINES) {
         kv(
             0,

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -32,10 +31,8 @@ class LiveRestoreProcessTest {
 
   @Test
   void aRestoreKeepsWhatTheLiveKeyspaceNeeds() throws Exception {
-    try (var started = new ProcessCluster(folder, 1, "rocksdb", List.of())) {
+    try (var started = ProcessCluster.ready(folder, 1)) {
       cluster = started;
-      cluster.awaitReady();
-      cluster.awaitNewestLevel();
       kv(0, "keyspaces create orders --shards 2 --ttl 1h");
       anImportSaysThatKeysWillExpire();
       kv(0, "put --keyspace orders open/lease v --ttl 2d");

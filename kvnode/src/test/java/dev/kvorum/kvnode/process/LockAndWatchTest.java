@@ -50,9 +50,7 @@ class LockAndWatchTest {
 
   @Test
   void oneHoldsTheLockAtATimeAndNoChangeIsMissed() throws Exception {
-    try (var cluster = new ProcessCluster(folder, 3, "rocksdb", List.of())) {
-      cluster.awaitReady();
-      cluster.awaitNewestLevel();
+    try (var cluster = ProcessCluster.ready(folder, 3)) {
       cluster.admin(0, "PUT", "/admin/keyspaces/default", "{\"history\":\"1h\"}");
       Path watched = folder.resolve("watched");
       Process watch = watch(cluster, watched);

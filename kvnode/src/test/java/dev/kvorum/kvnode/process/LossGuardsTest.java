@@ -186,11 +186,9 @@ class LossGuardsTest {
         List<String> ids =
             lost.get(each.keyspace()).stream().map(shard -> '"' + shard.id() + '"').toList();
         String body = "{\"shards\":%s,\"giveUp\":[\"3\",\"4\"]}".formatted(ids);
-        try (var http = new RawHttp(cluster.port(0, 1), 60_000)) {
-          String path = "/admin/keyspaces/%s/lost/fence".formatted(each.keyspace());
-          RawHttp.Answer answer = http.send("POST", path, Map.of(), body);
-          assertTrue(answer.status() < 300, answer::toString);
-        }
+        String path = "/admin/keyspaces/%s/lost/fence".formatted(each.keyspace());
+        RawHttp.Answer answer = RawHttp.once(cluster.port(0, 1), "POST", path, body);
+        assertTrue(answer.status() < 300, answer::toString);
       }
       case FENCE_ONLY -> assertNamesCopies(each, kv(0, recover + " --lost --fence-only" + YES));
       case AFTER_THE_CHOICE ->

@@ -3,11 +3,8 @@ package dev.kvorum.kvnode.process;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,13 +51,10 @@ class OverviewProcessTest {
 
   /** False while the shard has no leader, or no voter that is caught up. */
   private static boolean transfersToAnotherThan(String dead, ProcessCluster cluster) {
-    try (var http = new RawHttp(cluster.adminPort(0), 60_000)) {
-      RawHttp.Answer answer = http.send("POST", "/admin/shards/1/leader", Map.of(), "");
-      assertFalse(answer.body().contains(dead), answer::toString);
-      return answer.status() == 202;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    RawHttp.Answer answer =
+        RawHttp.once(cluster.adminPort(0), "POST", "/admin/shards/1/leader", "");
+    assertFalse(answer.body().contains(dead), answer::toString);
+    return answer.status() == 202;
   }
 
   private static void await(ProcessCluster cluster, String what, Predicate<JsonNode> holds) {

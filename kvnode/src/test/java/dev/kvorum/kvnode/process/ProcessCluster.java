@@ -88,6 +88,19 @@ public final class ProcessCluster implements AutoCloseable {
     clusterFile = Files.writeString(folder.resolve("cluster.json"), record(nodes, engine));
   }
 
+  /** Starts a cluster on RocksDB, and waits until it serves at the newest feature level. */
+  public static ProcessCluster ready(Path folder, int nodes) throws IOException {
+    var cluster = new ProcessCluster(Files.createDirectories(folder), nodes, "rocksdb", List.of());
+    try {
+      cluster.awaitReady();
+      cluster.awaitNewestLevel();
+      return cluster;
+    } catch (RuntimeException | AssertionError e) {
+      cluster.close();
+      throw e;
+    }
+  }
+
   /** A cluster of one node that runs another program; doesn't start it. */
   static ProcessCluster of(Function<List<String>, ProcessBuilder> program, Path folder)
       throws IOException {
@@ -349,16 +362,11 @@ public final class ProcessCluster implements AutoCloseable {
   /** The ordinal of a shard's leader, from the first node that knows it; -1 if none does. */
   public int leaderOf(String shard) {
     for (int node = 0; node < size(); node++) {
-      try (RawHttp http = new RawHttp(ports[node][1], ADMIN_TIMEOUT_MILLIS)) {
-        JsonNode status =
-            new ObjectMapper().readTree(http.send("GET", "/admin/status", Map.of(), "").body());
-        for (JsonNode each : status.path("shards")) {
-          if (each.path("id").asText().equals(shard) && each.hasNonNull("leaderNode")) {
-            return ordinalOf(status, each.path("leaderNode").asText());
-          }
+      JsonNode status = status(node);
+      for (JsonNode each : status.path("shards")) {
+        if (each.path("id").asText().equals(shard) && each.hasNonNull("leaderNode")) {
+          return ordinalOf(status, each.path("leaderNode").asText());
         }
-      } catch (IOException e) {
-        // the next one may answer
       }
     }
     return -1;
@@ -427,6 +435,15 @@ public final class ProcessCluster implements AutoCloseable {
 
   Path data(int node) {
     return folder.resolve("node" + node);
+  }
+
+  /** What a node of the cluster in this folder has printed. */
+  static String log(Path folder, int node) {
+    try {
+      return Files.readString(folder.resolve("node" + node + ".log"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private String record(int nodes, String engine) throws IOException {

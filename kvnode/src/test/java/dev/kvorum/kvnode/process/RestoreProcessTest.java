@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.kvnode.cli.Typed;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -119,12 +118,10 @@ class RestoreProcessTest {
     String plan =
         "{'keyspaces':[{'name':'%s','conditions':{},'atMillis':0,'highestVersion':0,'settings':{'mode':'%s'}}]}"
             .formatted(keyspace, keyspace.equals("tags") ? "leaderless" : "raft");
-    try (var http = new RawHttp(cluster.adminPort(0), 60_000)) {
-      return http.send("POST", "/admin/restores/check", Map.of(), plan.replace('\'', '"')).status()
-          == 412;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return RawHttp.once(
+                cluster.adminPort(0), "POST", "/admin/restores/check", plan.replace('\'', '"'))
+            .status()
+        == 412;
   }
 
   private void aDamagedFileOfTheLastKeyspaceChangesNone() throws IOException {
@@ -190,11 +187,7 @@ class RestoreProcessTest {
   }
 
   private ProcessCluster start(String name, int nodes) throws IOException {
-    cluster =
-        new ProcessCluster(
-            Files.createDirectory(folder.resolve(name)), nodes, "rocksdb", List.of());
-    cluster.awaitReady();
-    cluster.awaitNewestLevel();
+    cluster = ProcessCluster.ready(folder.resolve(name), nodes);
     return cluster;
   }
 

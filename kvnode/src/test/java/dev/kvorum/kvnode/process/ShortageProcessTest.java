@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -219,10 +217,6 @@ class ShortageProcessTest {
   }
 
   private String log() {
-    try {
-      return Files.readString(folder.resolve("node0.log"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return ProcessCluster.log(folder, 0);
   }
 }

@@ -9,7 +9,6 @@ import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.powerloss.Preload;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -140,11 +139,7 @@ final class SickCluster implements AutoCloseable {
   }
 
   String log(int node) {
-    try {
-      return Files.readString(folder.resolve("node" + node + ".log"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return ProcessCluster.log(folder, node);
   }
 
   @Override

@@ -9,7 +9,6 @@ import dev.kvorum.kvnode.tls.KeyFiles;
 import dev.kvorum.kvnode.tls.TestCa;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -181,11 +180,7 @@ class ThreadFailureProcessTest {
   }
 
   private String log() {
-    try {
-      return Files.readString(folder.resolve("node0.log"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return ProcessCluster.log(folder, 0);
   }
 
   private ProcessBuilder command(List<String> arguments, KeyFiles files) {

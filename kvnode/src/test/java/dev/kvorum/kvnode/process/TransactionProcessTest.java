@@ -8,9 +8,7 @@ import dev.kvorum.client.Keyspace;
 import dev.kvorum.client.Kvorum;
 import dev.kvorum.client.Option;
 import dev.kvorum.kvnode.cli.Typed;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +32,7 @@ class TransactionProcessTest {
 
   @Test
   void aBankKeepsItsSumThroughAKillAndSplits() throws Exception {
-    try (var cluster = start("bank", NODES);
+    try (var cluster = ProcessCluster.ready(folder.resolve("bank"), NODES);
         Kvorum kvorum = client(cluster)) {
       Keyspace keys = kvorum.keyspace("default");
       String backups = folder.resolve("backups").toString();
@@ -74,7 +72,7 @@ class TransactionProcessTest {
 
   @Test
   void aFunctionRunsAgainIfATtlThatItHasReadWasChanged() throws Exception {
-    try (var cluster = start("ttl", NODES);
+    try (var cluster = ProcessCluster.ready(folder.resolve("ttl"), NODES);
         Kvorum kvorum = client(cluster)) {
       Keyspace keys = kvorum.keyspace("default");
       Duration hour = Duration.ofHours(1);
@@ -106,7 +104,7 @@ class TransactionProcessTest {
   @Test
   void aSalvageHasTheWritesOfCommittedLocks() throws Exception {
     Path data;
-    try (var cluster = start("old", NODES);
+    try (var cluster = ProcessCluster.ready(folder.resolve("old"), NODES);
         Kvorum kvorum = client(cluster)) {
       data = cluster.data(2);
       var bank = new Bank(kvorum.keyspace("default"));
@@ -115,7 +113,7 @@ class TransactionProcessTest {
       bank.awaitProgress();
       cluster.killAll(); // the threads of the bank end with their client
     }
-    try (var cluster = start("new", 1)) {
+    try (var cluster = ProcessCluster.ready(folder.resolve("new"), 1)) {
       String salvaged = folder.resolve("salvaged").toString();
       kv(
           cluster,
@@ -128,15 +126,6 @@ class TransactionProcessTest {
       kv(cluster, "backup", "restore", "latest", "--in", salvaged, "--replace", "--replicas=1");
       assertEquals(Bank.TOTAL, exportedSum(cluster));
     }
-  }
-
-  private ProcessCluster start(String name, int nodes) throws IOException {
-    var cluster =
-        new ProcessCluster(
-            Files.createDirectory(folder.resolve(name)), nodes, "rocksdb", List.of());
-    cluster.awaitReady();
-    cluster.awaitNewestLevel();
-    return cluster;
   }
 
   private static void assertSumAfterProgress(Bank bank, Keyspace keys) {

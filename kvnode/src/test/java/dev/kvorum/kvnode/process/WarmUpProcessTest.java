@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -103,10 +102,6 @@ class WarmUpProcessTest {
   }
 
   private String log() {
-    try {
-      return Files.readString(folder.resolve("node0.log"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return ProcessCluster.log(folder, 0);
   }
 }

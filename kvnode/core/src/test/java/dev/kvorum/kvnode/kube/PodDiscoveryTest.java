@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.kube;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.Await;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.map.BootstrapRecord;
@@ -20,8 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,7 +32,6 @@ class PodDiscoveryTest {
   private static final KubeCluster CLUSTER =
       new KubeCluster(FakeKubernetes.NAMESPACE, FakeKubernetes.CLUSTER);
   private static final PeerAddress SELF = new PeerAddress("10.0.0.1", 7080);
-  private static final Duration DEADLINE = Duration.ofMinutes(5);
 
   @Test
   void findsThePodsOfItsClusterThatRunOrWillRun() {
@@ -44,9 +42,10 @@ class PodDiscoveryTest {
       kubernetes.pod("other-0", "10.0.0.4", "other", "Running");
       kubernetes.pod("demo-3", null);
       try (var podDiscovery = discovery(kubernetes)) {
-        await("it sees the other pod", () -> hosts(podDiscovery).equals(Set.of("10.0.0.2")));
+        Await.until("it sees the other pod", () -> hosts(podDiscovery).equals(Set.of("10.0.0.2")));
         kubernetes.pod("demo-3", "10.0.0.5");
-        await("and a new one", () -> hosts(podDiscovery).equals(Set.of("10.0.0.2", "10.0.0.5")));
+        Await.until(
+            "and a new one", () -> hosts(podDiscovery).equals(Set.of("10.0.0.2", "10.0.0.5")));
       }
     }
   }
@@ -57,12 +56,12 @@ class PodDiscoveryTest {
       kubernetes.record(text(record()));
       kubernetes.pod("demo-1", "10.0.0.2");
       try (var podDiscovery = discovery(kubernetes)) {
-        await("it is calm", () -> podDiscovery.record().isPresent());
+        Await.until("it is calm", () -> podDiscovery.record().isPresent());
         long begun = System.nanoTime();
         for (int pod = 3; pod < 8; pod++) {
           String host = "10.0.0." + pod;
           kubernetes.pod("demo-1", host);
-          await("its new address is known", () -> hosts(podDiscovery).equals(Set.of(host)));
+          Await.until("its new address is known", () -> hosts(podDiscovery).equals(Set.of(host)));
         }
         long seconds = Duration.ofNanos(System.nanoTime() - begun).toSeconds();
         assertTrue(seconds < 60, () -> "lists alone take 100 s for five changes, not " + seconds);
@@ -76,16 +75,16 @@ class PodDiscoveryTest {
         var podDiscovery = discovery(kubernetes)) {
       assertEquals(Optional.empty(), podDiscovery.record());
       kubernetes.record("{\"format\":1}");
-      await(
+      Await.until(
           "a useless one is complained of",
           () -> podDiscovery.apiError().filter(words -> words.contains("no usable")).isPresent());
       kubernetes.forgetRecord();
       kubernetes.record(text(record()));
-      await("it is read", () -> podDiscovery.record().equals(Optional.of(record())));
+      Await.until("it is read", () -> podDiscovery.record().equals(Optional.of(record())));
       assertEquals(Optional.empty(), podDiscovery.apiError());
       kubernetes.forgetRecord();
       kubernetes.pod("demo-1", "10.0.0.2");
-      await("it has looked again", () -> hosts(podDiscovery).equals(Set.of("10.0.0.2")));
+      Await.until("it has looked again", () -> hosts(podDiscovery).equals(Set.of("10.0.0.2")));
       assertEquals(Optional.of(record()), podDiscovery.record());
     }
   }
@@ -97,7 +96,7 @@ class PodDiscoveryTest {
       var wrong = new KubeCluster("elsewhere", "demo");
       try (var podDiscovery =
           new PodDiscovery(wrong, SELF, () -> kubernetes.api(wrong), _ -> List.of()).begin()) {
-        await(
+        Await.until(
             "it says why",
             () -> podDiscovery.apiError().filter(words -> words.contains("forbidden")).isPresent());
         assertEquals(List.of(), podDiscovery.peers());
@@ -140,9 +139,9 @@ class PodDiscoveryTest {
                     return List.of("10.0.0.1", "10.0.0.9");
                   })
               .begin()) {
-        await("it asks elsewhere", () -> hosts(podDiscovery).equals(Set.of("10.0.0.9")));
+        Await.until("it asks elsewhere", () -> hosts(podDiscovery).equals(Set.of("10.0.0.9")));
         assertEquals("demo-peers.here.svc", asked.get());
-        await("it complains of the API", () -> podDiscovery.apiError().isPresent());
+        Await.until("it complains of the API", () -> podDiscovery.apiError().isPresent());
         assertEquals(Set.of("10.0.0.9"), hosts(podDiscovery));
       }
     }
@@ -154,11 +153,11 @@ class PodDiscoveryTest {
     try (var podDiscovery = discovery(kubernetes)) {
       kubernetes.pod("demo-1", "10.0.0.2");
       kubernetes.record(text(record()));
-      await(
+      Await.until(
           "all is seen",
           () -> !podDiscovery.peers().isEmpty() && podDiscovery.record().isPresent());
       kubernetes.close();
-      await("it complains", () -> podDiscovery.apiError().isPresent());
+      Await.until("it complains", () -> podDiscovery.apiError().isPresent());
       assertEquals(Set.of("10.0.0.2"), hosts(podDiscovery));
       assertEquals(Optional.of(record()), podDiscovery.record());
     }
@@ -184,13 +183,5 @@ class PodDiscoveryTest {
 
   private static String text(BootstrapRecord record) {
     return new String(MetaJson.encode(record), StandardCharsets.UTF_8);
-  }
-
-  private static void await(String claim, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + DEADLINE.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() < deadline, () -> "has not come true: " + claim);
-      LockSupport.parkNanos(1_000_000);
-    }
   }
 }

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kvorum.kvnode.GoldenFiles;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.HardState;
@@ -11,10 +12,7 @@ import dev.kvorum.kvnode.sim.world.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,9 +24,7 @@ import org.junit.jupiter.api.Test;
  */
 class WalGoldenTest {
 
-  private static final Path FOLDER = Path.of("src/test/resources/log");
   private static final Runnable NOTHING = () -> {};
-  private static final int LINE_BYTES = 32;
 
   @Test
   void aSegmentHoldsTheseBytes() throws IOException {
@@ -65,9 +61,9 @@ class WalGoldenTest {
     byte[] copy = Arrays.copyOfRange(disk.bytes("copies"), 64, (int) other.end());
 
     byte[] segment = disk.bytes(Segment.pathOf(1));
-    check("segment.hex", Arrays.copyOf(segment, (int) end(segment)));
-    check("copied-entries.hex", copy);
-    check("header.hex", new SegmentHeader(2, 3, 4, 1024).encode().array());
+    GoldenFiles.LOG.check("segment.hex", Arrays.copyOf(segment, (int) end(segment)));
+    GoldenFiles.LOG.check("copied-entries.hex", copy);
+    GoldenFiles.LOG.check("header.hex", new SegmentHeader(2, 3, 4, 1024).encode().array());
   }
 
   /** Older versions read the same base, and skip the bytes after it. */
@@ -79,7 +75,7 @@ class WalGoldenTest {
     wal.setDependency(8, Optional.of(new Dependency(0x11, 0x22, 0x33)), NOTHING);
     Appends.drain(wal);
     byte[] segment = disk.bytes(Segment.pathOf(1));
-    check("dependency.hex", Arrays.copyOf(segment, (int) end(segment)));
+    GoldenFiles.LOG.check("dependency.hex", Arrays.copyOf(segment, (int) end(segment)));
   }
 
   @Test
@@ -89,7 +85,7 @@ class WalGoldenTest {
     wal.mergeTombstones(new RangeTombstone(0x33, Set.of(0x11L, 0x22L)), NOTHING);
     Appends.drain(wal);
     byte[] segment = disk.bytes(Segment.pathOf(1));
-    check("range-tombstone.hex", Arrays.copyOf(segment, (int) end(segment)));
+    GoldenFiles.LOG.check("range-tombstone.hex", Arrays.copyOf(segment, (int) end(segment)));
   }
 
   @Test
@@ -107,7 +103,7 @@ class WalGoldenTest {
 
   private static SimDisk assertIsRead(String name, long epoch) throws IOException {
     var disk = new SimDisk(1);
-    byte[] golden = HexFormat.of().parseHex(read(name).replace("\n", ""));
+    byte[] golden = GoldenFiles.LOG.bytes(name);
     try (DiskFile file = disk.create(Segment.pathOf(1))) {
       file.write(new ByteBuffer[] {ByteBuffer.wrap(golden)}, 0);
       file.resize(1024);
@@ -152,7 +148,7 @@ class WalGoldenTest {
 
   private static void checkIdentity(String name, NodeIdentity identity) throws IOException {
     String text = IdentityFile.encode(identity);
-    checkText(name, text);
+    GoldenFiles.LOG.check(name, text);
     assertEquals(identity, IdentityFile.decode(text));
   }
 
@@ -163,26 +159,5 @@ class WalGoldenTest {
     }
     // The last record ends with a replica id of one byte and seven zeros.
     return (long) end + Long.BYTES - 1;
-  }
-
-  private static void check(String name, byte[] bytes) throws IOException {
-    var lines = new StringBuilder();
-    for (int at = 0; at < bytes.length; at += LINE_BYTES) {
-      int to = Math.min(bytes.length, at + LINE_BYTES);
-      lines.append(HexFormat.of().formatHex(bytes, at, to)).append('\n');
-    }
-    checkText(name, lines.toString());
-  }
-
-  private static void checkText(String name, String text) throws IOException {
-    if (Boolean.getBoolean("golden.record")) {
-      Files.createDirectories(FOLDER);
-      Files.writeString(FOLDER.resolve(name), text);
-    }
-    assertEquals(read(name), text);
-  }
-
-  private static String read(String name) throws IOException {
-    return Files.readString(FOLDER.resolve(name));
   }
 }

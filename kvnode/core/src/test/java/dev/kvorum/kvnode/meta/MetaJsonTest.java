@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.client.admin.AdminLevel;
+import dev.kvorum.kvnode.GoldenFiles;
 import dev.kvorum.kvnode.access.Grant;
 import dev.kvorum.kvnode.access.RateLimits;
 import dev.kvorum.kvnode.access.Right;
@@ -22,8 +23,6 @@ import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
 import dev.kvorum.kvnode.meta.shards.ShardComparison;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,8 +45,6 @@ class MetaJsonTest {
           AdminLevel.VIEW);
   private static final UserCommand ADD_TOKEN =
       new UserCommand.AddToken(1, "orders", UserCommandTest.token(1, AT, StoredToken.NEVER));
-
-  private static final Path FOLDER = Path.of("src/test/resources/meta");
 
   @Test
   void theStateOfAClusterIsThisText() throws IOException {
@@ -183,7 +180,7 @@ class MetaJsonTest {
       assertEquals(command, decode(text, MetaCommand.class));
       lines.append(text).append('\n');
     }
-    same("commands.json", lines.toString());
+    GoldenFiles.META.check("commands.json", lines.toString());
   }
 
   @Test
@@ -375,18 +372,9 @@ class MetaJsonTest {
 
   private static void check(String name, Object value) throws IOException {
     String text = new String(MetaJson.encode(value), StandardCharsets.UTF_8) + "\n";
-    same(name, text);
+    GoldenFiles.META.check(name, text);
     Class<?> type = value instanceof MetaCommand ? MetaCommand.class : value.getClass();
     assertEquals(value, decode(text, type), name);
-  }
-
-  private static void same(String name, String text) throws IOException {
-    Path file = FOLDER.resolve(name);
-    if (Boolean.getBoolean("golden.record")) {
-      Files.createDirectories(FOLDER);
-      Files.writeString(file, text);
-    }
-    assertEquals(Files.readString(file), text, name);
   }
 
   private static <T> T decode(String text, Class<T> type) {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.node;
 
+import static dev.kvorum.kvnode.Utf8.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -157,9 +158,5 @@ class ParallelReplicasTest {
 
   private static long deadline() {
     return System.nanoTime() + DEADLINE_NANOS;
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
   }
 }

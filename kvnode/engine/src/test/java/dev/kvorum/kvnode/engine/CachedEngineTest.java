@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.engine;
 
+import static dev.kvorum.kvnode.Utf8.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -87,9 +88,5 @@ class CachedEngineTest {
 
   private static Optional<String> read(Engine engine, String key) {
     return engine.get(bytes(key)).map(value -> new String(value, StandardCharsets.UTF_8));
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
   }
 }

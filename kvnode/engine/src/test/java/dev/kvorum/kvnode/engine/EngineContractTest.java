@@ -1,13 +1,15 @@
 package dev.kvorum.kvnode.engine;
 
+import static dev.kvorum.kvnode.Utf8.bytes;
+import static dev.kvorum.kvnode.Utf8.text;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.Utf8;
 import dev.kvorum.kvnode.engine.EngineException.Reason;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -445,7 +447,7 @@ class EngineContractTest {
   }
 
   private Optional<String> get(String key) {
-    return engine.get(bytes(key)).map(EngineContractTest::text);
+    return engine.get(bytes(key)).map(Utf8::text);
   }
 
   private List<String> scan(KeyRange range, Direction direction) {
@@ -466,13 +468,5 @@ class EngineContractTest {
 
   private static KeyRange range(String start, String end) {
     return new KeyRange(bytes(start), bytes(end));
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static String text(byte[] bytes) {
-    return new String(bytes, StandardCharsets.UTF_8);
   }
 }

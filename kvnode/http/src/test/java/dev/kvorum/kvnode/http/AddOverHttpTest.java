@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.shard.machine.command.Command;
@@ -39,11 +38,6 @@ class AddOverHttpTest {
     return SERVERS.client("POST /kv/default?atomic=" + atomic, line.replace('\'', '"'));
   }
 
-  private static void assertSays(int status, String text, Response response) {
-    assertEquals(status, response.status(), response::text);
-    assertTrue(response.text().contains(text), response::text);
-  }
-
   @Test
   void theAnswerIsTheNewNumberWithItsVersion() throws IOException {
     Response created = patch("add=5");
@@ -54,8 +48,8 @@ class AddOverHttpTest {
             created.text(),
             created.header("etag"),
             created.header("content-type")));
-    assertSays(200, "-2", patch("add=-7"));
-    assertSays(200, "_count{operation=\"add\",outcome=\"ok\",}", SERVERS.admin("GET /metrics"));
+    patch("add=-7").assertSays(200, "-2");
+    SERVERS.admin("GET /metrics").assertSays(200, "_count{operation=\"add\",outcome=\"ok\",}");
   }
 
   @ParameterizedTest
@@ -86,8 +80,8 @@ class AddOverHttpTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aLineHasTheNumberAsItsValue(boolean atomic) throws IOException {
-    assertSays(
-        200, "{\"status\":201,\"etag\":\"\\\"7\\\"\",\"value\":\"3\"}", batch(atomic, ",'by':3"));
+    batch(atomic, ",'by':3")
+        .assertSays(200, "{\"status\":201,\"etag\":\"\\\"7\\\"\",\"value\":\"3\"}");
   }
 
   @Test
@@ -95,40 +89,39 @@ class AddOverHttpTest {
     Response added = patch("add=1&max=1&ttl-if-none=1m");
     Response refused = patch("add=1&max=1&ttl-if-none=1m");
 
-    assertSays(409, "The key expires in 60 s.", refused);
+    refused.assertSays(409, "The key expires in 60 s.");
     assertEquals(
         List.of("60000", "60000"),
         List.of(added.header("kvorum-ttl-ms"), refused.header("kvorum-ttl-ms")));
-    assertSays(
-        200, "{\"status\":409,\"ttlMs\":60000,", batch(false, ",'by':1,'max':1,'ttlIfNone':'1m'"));
-    assertSays(400, "takes 1s to 3650d", patch("add=1&ttl-if-none=none"));
-    assertSays(400, "give one of them", patch("add=1&ttl-if-none=1m&ttl=1m"));
-    assertSays(400, "is an option of add", patch("ttl-if-none=1m&ttl=1m"));
+    batch(false, ",'by':1,'max':1,'ttlIfNone':'1m'")
+        .assertSays(200, "{\"status\":409,\"ttlMs\":60000,");
+    patch("add=1&ttl-if-none=none").assertSays(400, "takes 1s to 3650d");
+    patch("add=1&ttl-if-none=1m&ttl=1m").assertSays(400, "give one of them");
+    patch("ttl-if-none=1m&ttl=1m").assertSays(400, "is an option of add");
   }
 
   @Test
   void booleansAndWholeNumbersMayBeWrittenAsInPython() throws IOException {
-    assertSays(200, "\"value\":\"3000\"", batch(false, ",'by':3e3,'min':-0.0,'max':3000.00"));
-    assertSays(
-        200,
-        "\"status\":201",
-        SERVERS.client(
+    batch(false, ",'by':3e3,'min':-0.0,'max':3000.00").assertSays(200, "\"value\":\"3000\"");
+    SERVERS
+        .client(
             "POST /kv/default?atomic=True&explain=False",
-            "{\"key\":\"a\",\"value\":\"\",\"ttlMs\":3600000.0}"));
+            "{\"key\":\"a\",\"value\":\"\",\"ttlMs\":3600000.0}")
+        .assertSays(200, "\"status\":201");
   }
 
   @Test
   void aRefusalSaysWhy() throws IOException {
     patch("add=5");
     String range = "The number is 5, and adding 2 would give 7, which is above the maximum 6.";
-    assertSays(409, range, patch("add=2&min=0&max=6"));
-    assertSays(200, range, batch(false, ",'by':2,'min':0,'max':6"));
-    assertSays(412, range, batch(true, ",'by':2,'min':0,'max':6"));
-    assertSays(409, "give -1, which is below the minimum 0.", patch("add=-6&min=0"));
-    assertSays(
-        409, "give 9223372036854775812, which is above", patch("min=0&add=" + Long.MAX_VALUE));
+    patch("add=2&min=0&max=6").assertSays(409, range);
+    batch(false, ",'by':2,'min':0,'max':6").assertSays(200, range);
+    batch(true, ",'by':2,'min':0,'max':6").assertSays(412, range);
+    patch("add=-6&min=0").assertSays(409, "give -1, which is below the minimum 0.");
+    patch("min=0&add=" + Long.MAX_VALUE)
+        .assertSays(409, "give 9223372036854775812, which is above");
     SERVERS.client("PUT /kv/default/n", "five");
-    assertSays(409, ":not-a-number", patch("add=1"));
+    patch("add=1").assertSays(409, ":not-a-number");
   }
 
   @ParameterizedTest
@@ -146,7 +139,7 @@ class AddOverHttpTest {
         "ttl=1m&max=2            | max is a bound of add"
       })
   void aBadQueryIsRefused(String query, String why) throws IOException {
-    assertSays(400, why, patch(query));
+    patch(query).assertSays(400, why);
     assertNull(STORE.lastCommand);
   }
 
@@ -166,7 +159,7 @@ class AddOverHttpTest {
         ",'by':1,'value':'1'        | An add takes no value"
       })
   void aBadLineIsRefused(String members, String why) throws IOException {
-    assertSays(400, "Line 1: " + why, batch(false, members));
+    batch(false, members).assertSays(400, "Line 1: " + why);
     assertNull(STORE.lastCommand);
   }
 }

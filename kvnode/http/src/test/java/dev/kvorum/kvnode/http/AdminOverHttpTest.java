@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.GoldenFiles;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.http.common.HttpOptions;
@@ -34,7 +35,7 @@ class AdminOverHttpTest {
     Response response = servers.admin("GET /admin/status");
     assertEquals(200, response.status());
     assertEquals("application/json", response.header("content-type"));
-    HttpGoldenFiles.check("status.json", response.text());
+    GoldenFiles.HTTP.check("status.json", response.text());
     assertEquals(404, servers.client("GET /admin/status").status(), "clients don't see it");
   }
 
@@ -42,14 +43,14 @@ class AdminOverHttpTest {
   void safeToStopIsAPermitOrReasons() throws IOException {
     Response safe = servers.admin("POST /admin/safe-to-stop");
     assertEquals(200, safe.status());
-    HttpGoldenFiles.check("permit.json", safe.text());
+    GoldenFiles.HTTP.check("permit.json", safe.text());
     long until = servers.cluster.state().permit().orElseThrow().untilMillis();
     assertEquals(FakeCluster.NOW_MILLIS + 120_000, until);
 
     servers.cluster.judged = new SafeToStop(false, List.of("shard 1: node 9 lacks 31 entries"));
     Response unsafe = servers.admin("POST /admin/safe-to-stop");
     assertEquals(409, unsafe.status());
-    HttpGoldenFiles.check("not-safe-to-stop.json", unsafe.text());
+    GoldenFiles.HTTP.check("not-safe-to-stop.json", unsafe.text());
     assertEquals(Optional.empty(), servers.cluster.state().permit(), "it is given back");
   }
 
@@ -57,11 +58,11 @@ class AdminOverHttpTest {
   void askingWhetherItIsSafeToStopPermitsNothing() throws IOException {
     Response safe = servers.admin("GET /admin/safe-to-stop");
     assertEquals(200, safe.status());
-    HttpGoldenFiles.check("safe-to-stop.json", safe.text());
+    GoldenFiles.HTTP.check("safe-to-stop.json", safe.text());
     servers.node.safeToStop = new SafeToStop(false, List.of("shard 1: node 9 lacks 31 entries"));
     Response unsafe = servers.admin("GET /admin/safe-to-stop");
     assertEquals(409, unsafe.status());
-    HttpGoldenFiles.check("not-safe-to-stop.json", unsafe.text());
+    GoldenFiles.HTTP.check("not-safe-to-stop.json", unsafe.text());
     assertEquals(Optional.empty(), servers.cluster.state().permit());
   }
 
@@ -69,7 +70,7 @@ class AdminOverHttpTest {
   void leadershipIsHandedOver() throws IOException {
     Response toBest = servers.admin("POST /admin/shards/1/leader");
     assertEquals(202, toBest.status());
-    HttpGoldenFiles.check("transfer.json", toBest.text());
+    GoldenFiles.HTTP.check("transfer.json", toBest.text());
     assertEquals(Optional.empty(), servers.node.askedToNode);
 
     assertEquals(
@@ -85,7 +86,7 @@ class AdminOverHttpTest {
         new Transfer.Refused("Node 9 has no replica of shard 1; nodes 7 and 8 have.");
     Response refused = servers.admin("POST /admin/shards/1/leader");
     assertEquals(409, refused.status());
-    HttpGoldenFiles.check("transfer-refused.json", refused.text());
+    GoldenFiles.HTTP.check("transfer-refused.json", refused.text());
   }
 
   @ParameterizedTest
@@ -107,9 +108,7 @@ class AdminOverHttpTest {
         "nonsense"
       })
   void aBadBodyIsRefused(String body) throws IOException {
-    Response response = servers.admin("POST /admin/shards/1/leader", body);
-    assertEquals(400, response.status(), response::text);
-    assertTrue(response.text().contains("bad-body"), response::text);
+    servers.admin("POST /admin/shards/1/leader", body).assertSays(400, "bad-body");
   }
 
   @ParameterizedTest

@@ -1,9 +1,11 @@
 package dev.kvorum.kvnode.http;
 
+import static dev.kvorum.kvnode.Utf8.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.GoldenFiles;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
@@ -41,10 +43,6 @@ class AtomicBatchesTest {
     return SERVERS.client("POST /kv/default?atomic=true" + more, body);
   }
 
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
-  }
-
   @Test
   void answersAreLinesInTheGoldenForm() throws IOException {
     Response committed =
@@ -67,7 +65,7 @@ class AtomicBatchesTest {
     assertEquals(200, committed.status(), committed::text);
     assertEquals(412, refused.status(), refused::text);
     assertEquals("application/x-ndjson; charset=utf-8", refused.header("content-type"));
-    HttpGoldenFiles.check("atomic-batch.ndjson", committed.text() + refused.text());
+    GoldenFiles.HTTP.check("atomic-batch.ndjson", committed.text() + refused.text());
   }
 
   @ParameterizedTest
@@ -88,8 +86,7 @@ class AtomicBatchesTest {
       throws IOException {
     String json = line.replace("~", "\\\"").replace('\'', '"');
     Response refused = batch("", "\n{\"key\":\"a\",\"value\":\"x\"}\n\n" + json);
-    assertEquals(400, refused.status(), refused::text);
-    assertTrue(refused.text().contains(":" + type + "\""), refused::text);
+    refused.assertSays(400, ":" + type + "\"");
     assertTrue(refused.text().contains("Line 4: "), refused::text);
     assertTrue(refused.text().contains(why), refused::text);
     assertEquals(1, SERVERS.store.rows.size());
@@ -107,8 +104,7 @@ class AtomicBatchesTest {
   void aKeyThatStaysLockedIsARefusal() throws IOException {
     SERVERS.store.writes = Optional.of(Outcome.Locked::new);
     Response refused = batch("", TWO_PARTITIONS);
-    assertEquals(503, refused.status(), refused::text);
-    assertTrue(refused.text().contains(":in-transaction\""), refused::text);
+    refused.assertSays(503, ":in-transaction\"");
     assertEquals("1", refused.header("retry-after"));
   }
 
@@ -117,11 +113,9 @@ class AtomicBatchesTest {
     String get = "{\"op\":\"get\",\"key\":\"a\"}\n";
     assertEquals(200, batch("", get.repeat(512)).status());
     Response lines = batch("", get.repeat(513));
-    assertEquals(413, lines.status());
-    assertTrue(lines.text().contains("at most 512 lines"), lines::text);
+    lines.assertSays(413, "at most 512 lines");
     Response large = batch("", " ".repeat(1 << 20) + get);
-    assertEquals(413, large.status());
-    assertTrue(large.text().contains("at most 1048576 are allowed"), large::text);
+    large.assertSays(413, "at most 1048576 are allowed");
   }
 
   @Test

@@ -268,8 +268,6 @@ class BackupsOverHttpTest {
 
   private void assertAnswer(int status, String words, String request, String body)
       throws IOException {
-    var response = servers.admin(request, body);
-    assertEquals(status, response.status(), response.text());
-    assertTrue(response.text().contains(words), response.text());
+    servers.admin(request, body).assertSays(status, words);
   }
 }

@@ -124,8 +124,7 @@ class BadInputTest {
               ("PUT " + target + "\r\nHost: x\r\n" + header + "\r\nContent-Length: 1\r\n\r\na")
                   .replace("LONG", "x".repeat(17_000))));
       Response answer = connection.read();
-      assertEquals(400, answer.status());
-      assertTrue(answer.text().contains(said), answer::text);
+      answer.assertSays(400, said);
     }
   }
 

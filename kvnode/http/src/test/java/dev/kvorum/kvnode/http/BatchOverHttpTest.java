@@ -1,10 +1,12 @@
 package dev.kvorum.kvnode.http;
 
+import static dev.kvorum.kvnode.Utf8.bytes;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.GoldenFiles;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import java.io.ByteArrayOutputStream;
@@ -42,10 +44,6 @@ class BatchOverHttpTest {
     return RawConnection.once(SERVERS.servers.clientPort(), TestServers.versioned(head), body);
   }
 
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
-  }
-
   private static String value(String key) {
     return new String(SERVERS.store.rows.get(bytes(key)).value(), StandardCharsets.UTF_8);
   }
@@ -78,7 +76,7 @@ class BatchOverHttpTest {
             """);
     assertEquals(200, response.status(), response::text);
     assertEquals("application/x-ndjson; charset=utf-8", response.header("content-type"));
-    HttpGoldenFiles.check("batch.ndjson", response.text() + bytes.text());
+    GoldenFiles.HTTP.check("batch.ndjson", response.text() + bytes.text());
   }
 
   @Test
@@ -160,8 +158,7 @@ class BatchOverHttpTest {
 
   private static void assertRefused(byte[] body, String line, String why) throws IOException {
     Response response = send("POST /kv/default", body);
-    assertEquals(400, response.status(), response::text);
-    assertTrue(response.text().contains("urn:kvorum:problem:bad-body"), response::text);
+    response.assertSays(400, "urn:kvorum:problem:bad-body");
     assertTrue(response.text().contains(line), response::text);
     assertTrue(response.text().contains(why), response::text);
     assertTrue(response.body().length < 1000, "it repeats what was sent");
@@ -229,8 +226,7 @@ class BatchOverHttpTest {
     assertTrue(response.text().endsWith("{\"lines\":65536,\"failed\":0}\n"));
     SERVERS.store.rows.clear();
     Response refused = batch(most + PUT);
-    assertEquals(413, refused.status());
-    assertTrue(refused.text().contains("at most 65536 lines"), refused::text);
+    refused.assertSays(413, "at most 65536 lines");
     assertTrue(SERVERS.store.rows.isEmpty());
   }
 
@@ -248,8 +244,7 @@ class BatchOverHttpTest {
         "POST /kv/default HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: "
             + (HttpLimits.BATCH_BYTES_MAX + 1);
     Response refused = RawConnection.once(SERVERS.servers.clientPort(), head);
-    assertEquals(413, refused.status());
-    assertTrue(refused.text().contains("8388609 bytes; at most 8388608"), refused::text);
+    refused.assertSays(413, "8388609 bytes; at most 8388608");
   }
 
   @Test
@@ -260,8 +255,7 @@ class BatchOverHttpTest {
               "POST /kv/default HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n%x\r\n"
                   .formatted(HttpLimits.DISCARD_BYTES_MAX + 1)));
       Response refused = connection.read();
-      assertEquals(413, refused.status());
-      assertTrue(refused.text().contains("a batch 8388608"), refused::text);
+      refused.assertSays(413, "a batch 8388608");
     }
   }
 
@@ -279,8 +273,7 @@ class BatchOverHttpTest {
 
   private static void assertProblem(int status, String type, String head) throws IOException {
     Response response = send(head, bytes(PUT));
-    assertEquals(status, response.status(), response::text);
-    assertTrue(response.text().contains("urn:kvorum:problem:" + type), response::text);
+    response.assertSays(status, "urn:kvorum:problem:" + type);
   }
 
   @Test

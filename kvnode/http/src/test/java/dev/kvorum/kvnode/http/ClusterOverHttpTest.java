@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.GoldenFiles;
 import dev.kvorum.kvnode.control.CopyReport;
 import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.control.ObservedCluster.ReplicaSummary;
@@ -66,11 +67,11 @@ class ClusterOverHttpTest {
 
   @Test
   void theClusterHasTheGoldenForm() throws IOException {
-    HttpGoldenFiles.check(
+    GoldenFiles.HTTP.check(
         "cluster-without-coordinator.json", answered(200, servers.admin("GET /admin/cluster")));
     setCoordinatorView();
     servers.admin("PUT /admin/keyspaces/default", "{\"shards\":4}");
-    HttpGoldenFiles.check("cluster.json", answered(200, servers.admin("GET /admin/cluster")));
+    GoldenFiles.HTTP.check("cluster.json", answered(200, servers.admin("GET /admin/cluster")));
     assertEquals(404, servers.client("GET /admin/cluster").status(), "clients don't see it");
   }
 
@@ -163,7 +164,7 @@ class ClusterOverHttpTest {
     assertEquals("{\"operation\":\"1\"}\n", answered(202, begun));
     assertEquals("/admin/operations/1", begun.header("location"));
     setCoordinatorView();
-    HttpGoldenFiles.check(
+    GoldenFiles.HTTP.check(
         "operation.json", answered(200, servers.admin("GET /admin/operations/1")));
     assertEquals(
         "{\"operation\":\"1\"}\n",
@@ -173,13 +174,14 @@ class ClusterOverHttpTest {
         "{\"operation\":\"2\"}\n",
         answered(202, servers.admin("PUT /admin/keyspaces/default", "{\"shards\":8}")),
         "a new target doesn't wait for the running operation");
-    HttpGoldenFiles.check("operations.json", answered(200, servers.admin("GET /admin/operations")));
+    GoldenFiles.HTTP.check(
+        "operations.json", answered(200, servers.admin("GET /admin/operations")));
   }
 
   @Test
   void theNumberThatThereIsNeedsNoOperation() throws IOException {
     String body = answered(200, servers.admin("PUT /admin/keyspaces/default", "{\"shards\":2}"));
-    HttpGoldenFiles.check("keyspace.json", body);
+    GoldenFiles.HTTP.check("keyspace.json", body);
     assertEquals(body, answered(200, servers.admin("GET /admin/keyspaces/default")));
   }
 
@@ -217,7 +219,7 @@ class ClusterOverHttpTest {
   void anOperationCanBeGivenUp() throws IOException {
     servers.admin("PUT /admin/keyspaces/default", "{\"shards\":4}");
     setCoordinatorView();
-    HttpGoldenFiles.check(
+    GoldenFiles.HTTP.check(
         "operation-aborted.json", answered(200, servers.admin("DELETE /admin/operations/1")));
     problem(409, "Operation 1 has ended", servers.admin("DELETE /admin/operations/1"));
     assertEquals(2, cluster.state().keyspace("default").orElseThrow().shardsWanted());
@@ -234,7 +236,7 @@ class ClusterOverHttpTest {
     long replica = cluster.state().shard(1).orElseThrow().placeOn(102).orElseThrow().replica();
     cluster.change(new Promote(1, 2, replica, 0));
     problem(409, "past its commit", servers.admin("DELETE /admin/operations/1"));
-    HttpGoldenFiles.check(
+    GoldenFiles.HTTP.check(
         "operation-move.json", answered(200, servers.admin("GET /admin/operations/1")));
   }
 
@@ -313,7 +315,7 @@ class ClusterOverHttpTest {
 
   @Test
   void aNodeIsDrainedAndIsToTakeReplicasAgain() throws IOException {
-    HttpGoldenFiles.check(
+    GoldenFiles.HTTP.check(
         "node-draining.json", answered(200, servers.admin("POST /admin/nodes/3/drain")));
     answered(200, servers.admin("POST /admin/nodes/102/drain"));
     problem(409, "takes no replicas", move("{\"from\":\"0\",\"to\":\"3\"}"));
@@ -366,7 +368,7 @@ class ClusterOverHttpTest {
 
   @Test
   void oneNodeAtATimeMayBeStopped() throws IOException {
-    HttpGoldenFiles.check(
+    GoldenFiles.HTTP.check(
         "permit.json", answered(200, servers.admin("POST /admin/nodes/1/permit")));
     answered(200, servers.admin("POST /admin/nodes/1/permit"));
     problem(

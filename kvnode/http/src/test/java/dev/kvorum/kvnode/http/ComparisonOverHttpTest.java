@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.client.admin.AdminLevel;
 import dev.kvorum.kvnode.CapturedLog;
+import dev.kvorum.kvnode.GoldenFiles;
 import dev.kvorum.kvnode.access.AccessMode;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -35,11 +36,12 @@ class ComparisonOverHttpTest {
     servers.cluster.compared(2);
     servers.cluster.notCompared(2, "node 3 does not answer");
 
-    HttpGoldenFiles.check("comparison.json", answered(200, servers.admin("GET /admin/comparison")));
+    GoldenFiles.HTTP.check(
+        "comparison.json", answered(200, servers.admin("GET /admin/comparison")));
     assertTrue(metrics().contains("\nkvorum_suspect_replicas 1.0\n"));
     assertTrue(metrics().contains("\nkvorum_comparison_age_seconds 60.0\n"));
     answered(202, servers.admin(REPLACE, "{\"node\":2}"));
-    HttpGoldenFiles.check(
+    GoldenFiles.HTTP.check(
         "cluster-with-suspect.json", answered(200, servers.admin("GET /admin/cluster")));
   }
 

@@ -158,8 +158,8 @@ class ConditionalRequestsTest {
     STORE.writes =
         Optional.of(
             () -> new Outcome.PreconditionFailed(OptionalLong.of(versions.incrementAndGet())));
-    Response put = SERVERS.client("PUT /kv/default/a?timeout=20ms\r\nIf-None-Match: \"1\"", "new");
-    assertEquals(503, put.status());
-    assertTrue(put.text().contains("Nothing was done"), put::text);
+    SERVERS
+        .client("PUT /kv/default/a?timeout=20ms\r\nIf-None-Match: \"1\"", "new")
+        .assertSays(503, "Nothing was done");
   }
 }

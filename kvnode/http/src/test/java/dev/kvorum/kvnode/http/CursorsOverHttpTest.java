@@ -66,8 +66,7 @@ class CursorsOverHttpTest {
     Response refused =
         SERVERS.client(method + " /kv/default?" + next + "&cursor=" + cursorAfterOneRow(first));
 
-    assertEquals(400, refused.status(), refused::text);
-    assertTrue(refused.text().contains("bad-cursor"), refused::text);
+    refused.assertSays(400, "bad-cursor");
     assertTrue(refused.text().contains(why), refused::text);
     assertEquals(KEYS.size(), SERVERS.store.rows.size());
   }

@@ -244,9 +244,7 @@ class DrainTest {
         held.add(executor.submit(() -> servers.client("GET /kv/default/a")));
       }
       entered.await();
-      Response refused = servers.client("GET /kv/default/a");
-      assertEquals(503, refused.status());
-      assertTrue(refused.text().contains("urn:kvorum:problem:busy"), refused::text);
+      servers.client("GET /kv/default/a").assertSays(503, "urn:kvorum:problem:busy");
       assertEquals(2, calls.get());
       release.countDown();
       for (Future<Response> each : held) {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.http;
 
+import static dev.kvorum.kvnode.Utf8.text;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import dev.kvorum.kvnode.shard.machine.command.Command;
@@ -13,7 +14,6 @@ import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -128,9 +128,5 @@ final class HeldStore implements KeyValueStore {
   @Override
   public Optional<KeyspaceLayout> layout(String keyspace) {
     throw new UnsupportedOperationException();
-  }
-
-  private static String text(byte[] bytes) {
-    return new String(bytes, StandardCharsets.UTF_8);
   }
 }

@@ -66,8 +66,7 @@ class JsonBatchesTest {
   void aBodyOfAnotherFormIsRefusedAndNothingIsDone(String body, String why) throws IOException {
     for (boolean atomic : new boolean[] {false, true}) {
       Response refused = batch(atomic, body.replace("PUT", PUT).replace('~', '\0'));
-      assertEquals(400, refused.status(), refused::text);
-      assertTrue(refused.text().contains(why), refused::text);
+      refused.assertSays(400, why);
     }
     assertEquals(Map.of(), SERVERS.store.rows);
   }

@@ -66,8 +66,7 @@ class KeysOnAdminPortsTest {
       String reader = ClosedServers.bearer(servers.user("reader", AdminLevel.NONE, READ));
       for (String token : List.of("", reader)) {
         Response answer = servers.ports.admin("GET /kv/default/orders/1" + token);
-        assertEquals(403, answer.status());
-        assertTrue(answer.text().contains("tls-required"), answer::text);
+        answer.assertSays(403, "tls-required");
         assertEquals("", answer.header("www-authenticate"));
       }
       assertEquals(404, overTls(servers, "GET /kv/default/orders/1" + reader).status());

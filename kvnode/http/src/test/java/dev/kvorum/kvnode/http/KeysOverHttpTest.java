@@ -124,9 +124,9 @@ class KeysOverHttpTest {
     String most = "k".repeat(1024);
     assertEquals(201, SERVERS.client("PUT /kv/default/" + most, "v").status());
     assertEquals(200, SERVERS.client("PUT /kv/default/" + "%6b".repeat(1024), "v").status());
-    Response over = SERVERS.client("PUT /kv/default/" + most + "k", "v");
-    assertEquals(414, over.status());
-    assertTrue(over.text().contains("1025 bytes; at most 1024"), over::text);
+    SERVERS
+        .client("PUT /kv/default/" + most + "k", "v")
+        .assertSays(414, "1025 bytes; at most 1024");
   }
 
   @Test

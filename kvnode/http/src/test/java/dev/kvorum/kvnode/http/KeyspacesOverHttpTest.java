@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.GoldenFiles;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.meta.KeyspaceStep.Purge;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -29,7 +30,7 @@ class KeyspacesOverHttpTest {
 
   @Test
   void aKeyspaceIsMadeWithTheSettingsOfTheFirst() throws IOException {
-    HttpGoldenFiles.check("keyspace-created.json", put(201, "orders", "{}"));
+    GoldenFiles.HTTP.check("keyspace-created.json", put(201, "orders", "{}"));
     put(200, "orders", "{}");
     String custom =
         put(
@@ -39,7 +40,7 @@ class KeyspacesOverHttpTest {
                 + "\"defaultTtl\":\"30m\",\"quotaBytes\":1000000}");
     assertTrue(custom.contains("\"shards\":4"), custom);
     assertTrue(custom.contains("\"defaultTtl\":\"30m\",\"quotaBytes\":1000000"), custom);
-    HttpGoldenFiles.check("keyspaces.json", answered(200, servers.admin("GET /admin/keyspaces")));
+    GoldenFiles.HTTP.check("keyspaces.json", answered(200, servers.admin("GET /admin/keyspaces")));
   }
 
   @Test
@@ -80,10 +81,9 @@ class KeyspacesOverHttpTest {
         put(200, "orders", "{\"replicationFactor\":3}").contains("\"replicationPending\":0"));
     put(201, "carts", "{\"mode\":\"leaderless\",\"shards\":1}");
     put(200, "carts", "{\"replicationFactor\":3}");
-    problem(
-        409,
-        "leaderless keyspace can't change",
-        servers.admin("PUT /admin/keyspaces/carts", "{\"replicationFactor\":1}"));
+    servers
+        .admin("PUT /admin/keyspaces/carts", "{\"replicationFactor\":1}")
+        .assertSays(409, "leaderless keyspace can't change");
   }
 
   @Test
@@ -97,11 +97,11 @@ class KeyspacesOverHttpTest {
   void conditionsTellMakingFromChanging() throws IOException {
     String onlyMake = "PUT /admin/keyspaces/orders HTTP/1.1\r\nIf-None-Match: *";
     String onlyChange = "PUT /admin/keyspaces/orders HTTP/1.1\r\nIf-Match: *";
-    problem(404, "there is default", send(onlyChange, "{}"));
+    send(onlyChange, "{}").assertSays(404, "there is default");
     answered(201, send(onlyMake, "{}"));
-    problem(412, "already", send(onlyMake, "{}"));
+    send(onlyMake, "{}").assertSays(412, "already");
     answered(200, send(onlyChange, "{\"quotaBytes\":5}"));
-    problem(400, "no ETag", send(onlyChange.replace("*", "\"7\""), "{}"));
+    send(onlyChange.replace("*", "\"7\""), "{}").assertSays(400, "no ETag");
   }
 
   private Response send(String head, String body) throws IOException {
@@ -111,21 +111,21 @@ class KeyspacesOverHttpTest {
   @Test
   void aDroppedKeyspaceCanBeRestoredUntilItIsDeleted() throws IOException {
     put(201, "orders", "{}");
-    problem(400, "confirm", servers.admin("DELETE /admin/keyspaces/orders"));
-    HttpGoldenFiles.check(
+    servers.admin("DELETE /admin/keyspaces/orders").assertSays(400, "confirm");
+    GoldenFiles.HTTP.check(
         "keyspace-dropped.json",
         answered(200, servers.admin("DELETE /admin/keyspaces/orders?confirm=orders&keep=1h")));
-    problem(404, "There is no keyspace orders", servers.admin("GET /admin/keyspaces/orders"));
+    servers.admin("GET /admin/keyspaces/orders").assertSays(404, "There is no keyspace orders");
     put(201, "orders", "{}");
-    problem(409, "already", servers.admin("POST /admin/keyspaces/1/undrop"));
-    problem(409, "undrop it first", servers.admin("PUT /admin/keyspaces/orders~1", "{}"));
+    servers.admin("POST /admin/keyspaces/1/undrop").assertSays(409, "already");
+    servers.admin("PUT /admin/keyspaces/orders~1", "{}").assertSays(409, "undrop it first");
     answered(200, servers.admin("DELETE /admin/keyspaces/orders?confirm=orders&keep=0h"));
     String restored = answered(200, servers.admin("POST /admin/keyspaces/orders~1/undrop"));
     assertTrue(restored.contains("\"name\":\"orders\""), restored);
     answered(200, servers.admin("DELETE /admin/keyspaces/orders?confirm=orders&keep=1d"));
     answered(200, servers.admin("DELETE /admin/keyspaces/1?confirm=1&keep=0h"));
     servers.cluster.change(new Purge(1, FakeCluster.NOW_MILLIS));
-    problem(404, "There is no keyspace 1", servers.admin("POST /admin/keyspaces/1/undrop"));
+    servers.admin("POST /admin/keyspaces/1/undrop").assertSays(404, "There is no keyspace 1");
   }
 
   @ParameterizedTest
@@ -158,7 +158,7 @@ class KeyspacesOverHttpTest {
   void badInputIsRejectedWithAHint(String request, String body, int status, String says)
       throws IOException {
     long before = servers.cluster.state().version();
-    problem(status, says, servers.admin(request, body == null ? "" : body));
+    servers.admin(request, body == null ? "" : body).assertSays(status, says);
     assertEquals(before, servers.cluster.state().version(), "nothing was changed");
   }
 
@@ -166,16 +166,13 @@ class KeyspacesOverHttpTest {
   @CsvSource({"keep=90m, whole hours", "keep=31d, to 30d", "keep=x, whole hours", "hold=1h, keep"})
   void anImpossibleTimeToKeepIsRefused(String parameter, String says) throws IOException {
     put(201, "orders", "{}");
-    problem(400, says, servers.admin("DELETE /admin/keyspaces/orders?confirm=orders&" + parameter));
+    servers
+        .admin("DELETE /admin/keyspaces/orders?confirm=orders&" + parameter)
+        .assertSays(400, says);
   }
 
   private static String answered(int status, Response response) {
     assertEquals(status, response.status(), response::text);
     return response.text();
-  }
-
-  private static void problem(int status, String says, Response response) {
-    assertEquals(status, response.status(), response::text);
-    assertTrue(response.text().contains(says), response::text);
   }
 }

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.Await;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -39,7 +40,7 @@ class LargeValuesTest {
           Optional.of(
               () -> {
                 entered.countDown();
-                await(release);
+                Await.opened(release);
                 return new Outcome.Created(1);
               });
       var held = executor.submit(() -> servers.client("PUT /kv/default/a", LARGE));
@@ -124,13 +125,5 @@ class LargeValuesTest {
 
   private static void put(TestServers servers, String key, int bytes) {
     servers.store.rows.put(RawConnection.latin1(key), new FakeStore.Row(new byte[bytes], 1));
-  }
-
-  private static void await(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
   }
 }

@@ -63,8 +63,7 @@ class LeaderlessOverHttpTest {
   private void assertRefused(String request, String why) throws IOException {
     Response response =
         request.startsWith("PUT") ? servers.client(request, "v") : servers.client(request);
-    assertEquals(400, response.status(), response::text);
-    assertTrue(response.text().contains(why), response::text);
+    response.assertSays(400, why);
   }
 
   @Test
@@ -72,8 +71,7 @@ class LeaderlessOverHttpTest {
     servers.store.isLeaderless = true;
     servers.store.writes = Optional.of(() -> new Outcome.NeedsRaft("carts"));
     Response refused = servers.client("PUT /kv/default/a", "v");
-    assertEquals(400, refused.status());
-    assertTrue(refused.text().contains("needs-raft"), refused::text);
+    refused.assertSays(400, "needs-raft");
     assertTrue(refused.text().contains("use a keyspace with mode raft"), refused::text);
   }
 

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.kvorum.client.admin.AdminLevel;
+import dev.kvorum.kvnode.GoldenFiles;
 import dev.kvorum.kvnode.access.AccessMode;
 import dev.kvorum.kvnode.access.Grant;
 import dev.kvorum.kvnode.access.Right;
@@ -59,7 +60,7 @@ class OverviewOverHttpTest {
     load();
 
     String json = servers.admin("GET /admin/overview").text();
-    HttpGoldenFiles.check("overview.json", json.replace(ConsoleFiles.bundled().build(), "BUILD"));
+    GoldenFiles.HTTP.check("overview.json", json.replace(ConsoleFiles.bundled().build(), "BUILD"));
   }
 
   @Test
@@ -68,7 +69,7 @@ class OverviewOverHttpTest {
     load();
     ObjectNode all = (ObjectNode) Json.parse(source.own.apply(OverviewRequest.ALL));
     all.withObject("/status").remove("heapUsed");
-    HttpGoldenFiles.check("node-overview.json", sorted(all) + "\n");
+    GoldenFiles.HTTP.check("node-overview.json", sorted(all) + "\n");
 
     long start = all.path("start").asLong();
     JsonNode rest = Json.parse(source.own.apply(new OverviewRequest(start, 1, 1)));
@@ -167,8 +168,8 @@ class OverviewOverHttpTest {
 
   @Test
   void meHasTheRightsThatRequestsHave(@TempDir Path folder) throws IOException {
-    HttpGoldenFiles.check("me-anonymous.json", servers.admin("GET /admin/me").text());
-    HttpGoldenFiles.check("me.json", me(folder.resolve("a"), AccessMode.ENFORCED));
+    GoldenFiles.HTTP.check("me-anonymous.json", servers.admin("GET /admin/me").text());
+    GoldenFiles.HTTP.check("me.json", me(folder.resolve("a"), AccessMode.ENFORCED));
     assertTrue(
         me(folder.resolve("b"), AccessMode.OBSERVE)
             .contains("\"ana\",\"access\":\"observe\",\"admin\":\"all\""));

@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.http;
 import static dev.kvorum.kvnode.http.RawConnection.latin1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.kvnode.http.RawConnection.Response;
@@ -134,9 +133,7 @@ class RangeDeletionOverHttpTest {
   }
 
   private static void assertRefused(String head, String problem) throws IOException {
-    Response response = SERVERS.client(head);
-    assertEquals(400, response.status(), response::text);
-    assertTrue(response.text().contains("urn:kvorum:problem:" + problem), response::text);
+    SERVERS.client(head).assertSays(400, "urn:kvorum:problem:" + problem);
     assertEquals(ALL, keys());
   }
 

@@ -1,5 +1,8 @@
 package dev.kvorum.kvnode.http;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -24,8 +27,12 @@ public final class RawConnection implements AutoCloseable {
   }
 
   RawConnection(Socket socket) throws IOException {
+    this(socket, READ_TIMEOUT_MILLIS);
+  }
+
+  public RawConnection(Socket socket, int timeoutMillis) throws IOException {
     this.socket = socket;
-    socket.setSoTimeout(READ_TIMEOUT_MILLIS);
+    socket.setSoTimeout(timeoutMillis);
     socket.setTcpNoDelay(true);
     in = new BufferedInputStream(socket.getInputStream());
   }
@@ -40,6 +47,12 @@ public final class RawConnection implements AutoCloseable {
 
     public String header(String name) {
       return headers.getOrDefault(name, "");
+    }
+
+    /** Checks the status, and that the body contains some words. */
+    public void assertSays(int expectedStatus, String words) {
+      assertEquals(expectedStatus, status, this::text);
+      assertTrue(text().contains(words), this::text);
     }
 
     boolean closes() {

@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.http.common.Json;
@@ -54,9 +53,7 @@ class RefusedBodiesTest {
         "users/a | {\"grants\":[{\"prefix\":\"a/\",\"prefix\":\"\"}]} | 'prefix' is given twice"
       })
   void anAmbiguousBodyIsRefused(String path, String body, String reason) throws IOException {
-    Response response = SERVERS.admin("PUT /admin/" + path, body);
-    assertEquals(400, response.status(), response::text);
-    assertTrue(response.text().contains(reason), response::text);
+    SERVERS.admin("PUT /admin/" + path, body).assertSays(400, reason);
   }
 
   @Test
@@ -67,7 +64,6 @@ class RefusedBodiesTest {
   }
 
   private static void assertTooLarge(int limit, Response response) {
-    assertEquals(413, response.status(), response::text);
-    assertTrue(response.text().contains("at most " + limit), response::text);
+    response.assertSays(413, "at most " + limit);
   }
 }

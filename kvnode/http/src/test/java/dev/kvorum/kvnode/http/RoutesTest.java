@@ -1,7 +1,6 @@
 package dev.kvorum.kvnode.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.shard.route.NodeControl.Phase;
 import java.io.IOException;
@@ -37,9 +36,7 @@ class RoutesTest {
     "DELETE /kv/default?routes=true&all=true, 400, bad-parameter"
   })
   void aWrongQuestionIsRefused(String request, int status, String text) throws IOException {
-    var answer = SERVERS.client(request);
-    assertEquals(status, answer.status());
-    assertTrue(answer.text().contains(text), answer::text);
+    SERVERS.client(request).assertSays(status, text);
   }
 
   @Test

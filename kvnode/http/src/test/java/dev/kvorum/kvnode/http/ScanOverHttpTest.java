@@ -1,11 +1,13 @@
 package dev.kvorum.kvnode.http;
 
+import static dev.kvorum.kvnode.Utf8.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kvorum.kvnode.GoldenFiles;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.http.RawConnection.Response;
@@ -50,7 +52,7 @@ class ScanOverHttpTest {
     Response response = SERVERS.client("GET /kv/default?limit=20");
     assertEquals(200, response.status());
     assertEquals("application/x-ndjson; charset=utf-8", response.header("content-type"));
-    HttpGoldenFiles.check("scan.ndjson", response.text());
+    GoldenFiles.HTTP.check("scan.ndjson", response.text());
   }
 
   @ParameterizedTest
@@ -173,9 +175,7 @@ class ScanOverHttpTest {
         "max-staleness=1s"
       })
   void badParametersAreRefused(String query) throws IOException {
-    Response response = SERVERS.client("GET /kv/default?" + query);
-    assertEquals(400, response.status(), response::text);
-    assertTrue(response.text().contains("bad-parameter"), response::text);
+    SERVERS.client("GET /kv/default?" + query).assertSays(400, "bad-parameter");
   }
 
   @Test
@@ -238,10 +238,9 @@ class ScanOverHttpTest {
       })
   void aCursorIsRefusedBesideAnotherRange(String first, String again) throws IOException {
     Response page = SERVERS.client("GET /kv/default?limit=1&" + first);
-    Response refused =
-        SERVERS.client("GET /kv/default?" + again + "&cursor=" + cursor(page).orElseThrow());
-    assertEquals(400, refused.status(), refused::text);
-    assertTrue(refused.text().contains("belongs to another range"), refused::text);
+    SERVERS
+        .client("GET /kv/default?" + again + "&cursor=" + cursor(page).orElseThrow())
+        .assertSays(400, "belongs to another range");
   }
 
   @ParameterizedTest
@@ -296,17 +295,11 @@ class ScanOverHttpTest {
   }
 
   private static void assertBadCursor(String path, String cursor) throws IOException {
-    Response response = SERVERS.client("GET " + path + "?cursor=" + cursor);
-    assertEquals(400, response.status(), response::text);
-    assertTrue(response.text().contains("bad-cursor"), response::text);
+    SERVERS.client("GET " + path + "?cursor=" + cursor).assertSays(400, "bad-cursor");
   }
 
   private static void put(byte[] key, String value) {
     SERVERS.store.rows.put(key, new FakeStore.Row(bytes(value), SERVERS.store.rows.size() + 1L));
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
   }
 
   private static List<String> keys(Response response) throws IOException {

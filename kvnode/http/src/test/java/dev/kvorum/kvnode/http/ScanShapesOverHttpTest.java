@@ -3,7 +3,6 @@ package dev.kvorum.kvnode.http;
 import static dev.kvorum.kvnode.http.RawConnection.latin1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.kvnode.http.RawConnection.Response;
@@ -131,8 +130,7 @@ class ScanShapesOverHttpTest {
   })
   void badParametersAreRefusedWithWhatIsAllowed(String query, String words) throws IOException {
     Response response = get(query);
-    assertEquals(400, response.status(), response::text);
-    assertTrue(response.text().contains(words), response::text);
+    response.assertSays(400, words);
   }
 
   private static Response get(String query) throws IOException {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
@@ -60,9 +59,7 @@ class SnapshotsOverHttpTest {
     var lines = servers.client(SNAPSHOT).text().lines().toList();
     assertEquals(10_001, lines.size());
     String cursor = lines.getLast().replaceAll("\\{\"cursor\":\"(.*)\"}", "$1");
-    Response refused = servers.client(SNAPSHOT + "&cursor=" + cursor);
-    assertEquals(400, refused.status());
-    assertTrue(refused.text().contains("no cursor continues"), refused::text);
+    servers.client(SNAPSHOT + "&cursor=" + cursor).assertSays(400, "no cursor continues");
   }
 
   @Test

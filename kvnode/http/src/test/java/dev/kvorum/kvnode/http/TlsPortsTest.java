@@ -55,9 +55,7 @@ class TlsPortsTest {
   void whereClientsNeedTlsThePlainPortServesOnlyHealth() throws IOException {
     try (var servers = new ClosedServers(folder, AccessMode.OPEN, true, HttpLimits.DEFAULT)) {
       for (String path : List.of("/kv/default/a", "/watch/default")) {
-        Response refused = servers.ports.client("GET " + path);
-        assertEquals(403, refused.status());
-        assertTrue(refused.text().contains(":tls-required"), refused.text());
+        servers.ports.client("GET " + path).assertSays(403, ":tls-required");
       }
       assertEquals(200, servers.ports.client("GET /health/ready").status());
     }

@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.kvnode.http.RawConnection.Response;
@@ -75,10 +74,7 @@ class ValueTypesTest {
       })
   void anotherTypeIsRefusedWithThoseOfTheOpenApiDocument(String type) throws IOException {
     Response response = read(type);
-    assertEquals(400, response.status());
-    assertTrue(
-        response.text().contains("one of " + String.join(", ", documented()) + ";"),
-        response::text);
+    response.assertSays(400, "one of " + String.join(", ", documented()) + ";");
   }
 
   @Test

@@ -1,8 +1,10 @@
 package dev.kvorum.kvnode.http;
 
+import static dev.kvorum.kvnode.Utf8.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.GoldenFiles;
 import dev.kvorum.kvnode.http.RawConnection.Response;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.query.ChangesRequest;
@@ -54,10 +56,6 @@ class WatchOverHttpTest {
     return new KeyChange(type, bytes(key), bytes(value), version);
   }
 
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
-  }
-
   private Response get(String target) throws IOException {
     return servers.client("GET " + target);
   }
@@ -77,8 +75,7 @@ class WatchOverHttpTest {
   })
   void invalidWatchRequestsAreRejected(String target, int status, String type) throws IOException {
     Response response = get(target);
-    assertEquals(status, response.status(), response::text);
-    assertTrue(response.text().contains("urn:kvorum:problem:" + type + "\""), response::text);
+    response.assertSays(status, "urn:kvorum:problem:" + type + "\"");
   }
 
   @Test
@@ -113,7 +110,7 @@ class WatchOverHttpTest {
     assertEquals(200, response.status());
     assertEquals("text/event-stream; charset=utf-8", response.header("content-type"));
     assertEquals("no-cache", response.header("cache-control"));
-    HttpGoldenFiles.check("watch.sse", response.text());
+    GoldenFiles.HTTP.check("watch.sse", response.text());
   }
 
   @ParameterizedTest
@@ -253,8 +250,7 @@ class WatchOverHttpTest {
 
     Response rest = get("/watch/default?prefix=" + second + "&from=" + cursorsIn(list).getFirst());
 
-    assertEquals(400, rest.status());
-    assertTrue(rest.text().contains("urn:kvorum:problem:bad-cursor"), rest::text);
+    rest.assertSays(400, "urn:kvorum:problem:bad-cursor");
   }
 
   private void storeKeysForSeveralPages() {

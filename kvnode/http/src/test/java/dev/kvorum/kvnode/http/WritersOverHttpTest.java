@@ -60,8 +60,7 @@ class WritersOverHttpTest {
   }
 
   private static void assertRefused(int status, String why, Response response) {
-    assertEquals(status, response.status(), response::text);
-    assertTrue(response.text().contains(why), response::text);
+    response.assertSays(status, why);
     assertNull(STORE.lastCommand);
   }
 

@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.tracing;
 
+import static dev.kvorum.kvnode.Utf8.text;
+
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -87,10 +89,6 @@ public final class MockCollector implements AutoCloseable {
         ByteBuffer.wrap(field(span, 7)).order(ByteOrder.LITTLE_ENDIAN).getLong(),
         ByteBuffer.wrap(field(span, 8)).order(ByteOrder.LITTLE_ENDIAN).getLong(),
         attributes);
-  }
-
-  private static String text(byte[] bytes) {
-    return new String(bytes, StandardCharsets.UTF_8);
   }
 
   private static byte[] field(byte[] message, int number) {

@@ -208,4 +208,14 @@ final class CoreDriver {
   long leaseLeftMillis() {
     return (core.leaseUntilNanos() - now) / MILLI;
   }
+
+  /** Lets time pass while the followers 2 and 3 answer the heartbeats of term 1. */
+  void passAcknowledged(long millis) {
+    for (long end = millis() + millis; millis() < end; ) {
+      pass(50);
+      long round = lastSent(Message.Heartbeat.class).round();
+      receive(new Message.HeartbeatReply(from(2), 1, round));
+      receive(new Message.HeartbeatReply(from(3), 1, round));
+    }
+  }
 }

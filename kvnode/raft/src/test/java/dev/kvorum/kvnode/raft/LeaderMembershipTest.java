@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.raft.Message.Append;
-import dev.kvorum.kvnode.raft.Message.Heartbeat;
 import dev.kvorum.kvnode.raft.Message.TimeoutNow;
 import java.util.List;
 import java.util.Set;
@@ -63,7 +62,7 @@ class LeaderMembershipTest {
     coreDriver.acknowledge(4);
     assertEquals(Set.of(1L, 2L, 4L), coreDriver.core.status().caughtUp());
     assertTrue(coreDriver.refusal(four).isEmpty());
-    passAcknowledged(coreDriver, 400);
+    coreDriver.passAcknowledged(400);
     assertTrue(coreDriver.refusal(four).isPresent(), "it has gone silent");
   }
 
@@ -91,7 +90,7 @@ class LeaderMembershipTest {
     for (int i = 0; i < 10; i++) {
       coreDriver.propose(i);
       coreDriver.acknowledge(2);
-      passAcknowledged(coreDriver, 50);
+      coreDriver.passAcknowledged(50);
       coreDriver.receive(new Message.HeartbeatReply(coreDriver.from(4), 1, 1));
     }
     assertFalse(coreDriver.core.isCaughtUp(4));
@@ -184,14 +183,5 @@ class LeaderMembershipTest {
     assertEquals(RoleName.FOLLOWER, coreDriver.core.status().role());
     coreDriver.pass(400);
     assertEquals(RoleName.LEADER, coreDriver.core.status().role());
-  }
-
-  private static void passAcknowledged(CoreDriver coreDriver, long millis) {
-    for (long end = coreDriver.millis() + millis; coreDriver.millis() < end; ) {
-      coreDriver.pass(50);
-      long round = coreDriver.lastSent(Heartbeat.class).round();
-      coreDriver.receive(new Message.HeartbeatReply(coreDriver.from(2), 1, round));
-      coreDriver.receive(new Message.HeartbeatReply(coreDriver.from(3), 1, round));
-    }
   }
 }

@@ -399,7 +399,7 @@ class LeaderTest {
       coreDriver.holdDisk();
       coreDriver.propose(1);
       coreDriver.acknowledge(3);
-      passAcknowledged(coreDriver, 2_100);
+      coreDriver.passAcknowledged(2_100);
       assertEquals(3, coreDriver.lastSent(TimeoutNow.class).route().to());
     }
 
@@ -409,7 +409,7 @@ class LeaderTest {
       coreDriver.acknowledge(2);
       coreDriver.holdDisk();
       coreDriver.propose(1);
-      passAcknowledged(coreDriver, 4_000);
+      coreDriver.passAcknowledged(4_000);
       assertTrue(coreDriver.core.acceptsProposals());
       assertTrue(coreDriver.sent(TimeoutNow.class).isEmpty());
     }
@@ -434,15 +434,6 @@ class LeaderTest {
           new CoreDriver(1, RaftOptions.DEFAULT, CoreDriver.nothing(Membership.of(1L)));
       coreDriver.pass(60_000);
       assertEquals(RoleName.LEADER, coreDriver.core.status().role());
-    }
-  }
-
-  private static void passAcknowledged(CoreDriver coreDriver, long millis) {
-    for (long end = coreDriver.millis() + millis; coreDriver.millis() < end; ) {
-      coreDriver.pass(50);
-      long round = coreDriver.lastSent(Heartbeat.class).round();
-      coreDriver.receive(new Message.HeartbeatReply(coreDriver.from(2), 1, round));
-      coreDriver.receive(new Message.HeartbeatReply(coreDriver.from(3), 1, round));
     }
   }
 

@@ -53,13 +53,6 @@ class OutageVerbsTest {
   }
 
   @Test
-  void belowLevel6NothingIsDecided() throws IOException {
-    assertEquals("No outage awaits a decision.\n", run(0, "outage").out());
-    assertEquals(501, servers.admin("POST /admin/outages/dismiss").status());
-    assertEquals(List.of(), sent);
-  }
-
-  @Test
   void anOutageIsListedAndMeasured() throws IOException {
     run(0, "upgrade finish");
     assertEquals(

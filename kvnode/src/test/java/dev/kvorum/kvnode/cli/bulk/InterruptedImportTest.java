@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.bulk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.Await;
 import dev.kvorum.kvnode.JavaProcess;
 import dev.kvorum.kvnode.Main;
 import java.io.BufferedReader;
@@ -35,7 +36,7 @@ class InterruptedImportTest {
         new BatchServer(
             line -> {
               begun.countDown();
-              await(released);
+              Await.opened(released);
               return 200;
             })) {
       ProcessBuilder builder =
@@ -58,14 +59,6 @@ class InterruptedImportTest {
       }
       process.waitFor();
       assertEquals(1, store.bodies.size());
-    }
-  }
-
-  private static void await(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
     }
   }
 }

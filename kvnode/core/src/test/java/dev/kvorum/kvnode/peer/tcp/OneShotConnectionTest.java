@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.Await;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.peer.LaneState;
 import dev.kvorum.kvnode.peer.PeerAddress;

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.peer.tcp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.Await;
 import dev.kvorum.kvnode.peer.LaneState;
 import dev.kvorum.kvnode.raft.Message;
 import java.io.IOException;

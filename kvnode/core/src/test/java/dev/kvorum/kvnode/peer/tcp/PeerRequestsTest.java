@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.Await;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.peer.PeerLimits;
 import dev.kvorum.kvnode.peer.PeerResponse;
@@ -158,16 +159,7 @@ class PeerRequestsTest extends OverBothChannels {
   @Test
   void moreRequestsThanAllowedAreBusyAtOnce() throws Exception {
     RequestHandler silent = (_, _, _) -> {};
-    var limits =
-        new PeerLimits(
-            1 << 20,
-            1 << 20,
-            3,
-            32,
-            Duration.ofSeconds(2),
-            Duration.ofSeconds(2),
-            Duration.ZERO,
-            PeerLimits.DEFAULT.renewal());
+    var limits = withRequestsMax(3);
     try (var one = TestPeer.start(TestPeer.member(1, 1), limits, TestPeer.ECHO);
         var two = TestPeer.start(2, silent)) {
       one.reaches(two);
@@ -185,16 +177,7 @@ class PeerRequestsTest extends OverBothChannels {
   @Test
   void theOtherNodesLimitIsBusyToo() throws Exception {
     RequestHandler silent = (_, _, _) -> {};
-    var limits =
-        new PeerLimits(
-            1 << 20,
-            1 << 20,
-            1,
-            32,
-            Duration.ofSeconds(2),
-            Duration.ofSeconds(2),
-            Duration.ZERO,
-            PeerLimits.DEFAULT.renewal());
+    var limits = withRequestsMax(1);
     try (var one = TestPeer.start(1);
         var two = TestPeer.start(TestPeer.member(2, 1), limits, silent)) {
       one.reaches(two);
@@ -383,5 +366,11 @@ class PeerRequestsTest extends OverBothChannels {
       throw new AssertionError("no answer");
     }
     return peerResponse;
+  }
+
+  private static PeerLimits withRequestsMax(int requests) {
+    Duration wait = Duration.ofSeconds(2);
+    return new PeerLimits(
+        1 << 20, 1 << 20, requests, 32, wait, wait, Duration.ZERO, PeerLimits.DEFAULT.renewal());
   }
 }

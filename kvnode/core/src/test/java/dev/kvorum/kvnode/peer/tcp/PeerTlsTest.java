@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.client.tls.ClientTls;
 import dev.kvorum.client.tls.PemFile;
+import dev.kvorum.kvnode.Await;
 import dev.kvorum.kvnode.CapturedLog;
 import dev.kvorum.kvnode.peer.LaneState;
 import dev.kvorum.kvnode.peer.PeerAddress;

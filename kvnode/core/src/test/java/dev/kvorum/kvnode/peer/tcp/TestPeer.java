@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.peer.tcp;
 
+import dev.kvorum.kvnode.Await;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.peer.LaneState;

@@ -2,13 +2,12 @@ package dev.kvorum.kvnode.peer.tcp;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kvorum.kvnode.GoldenFiles;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.peer.PeerIdentity;
 import dev.kvorum.kvnode.peer.PeerRefusal;
 import dev.kvorum.kvnode.raft.Message;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -18,8 +17,6 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes of two versions talk during an upgrade, so the released wire format must not change. */
 class WireGoldenTest {
-
-  private static final Path GOLDEN = Path.of("src/test/resources/peer/frames.golden");
 
   private static final Hello HELLO_WITH_RUN =
       new Hello(
@@ -37,13 +34,8 @@ class WireGoldenTest {
   }
 
   @Test
-  void framesAreTheReleasedBytes() throws IOException {
-    List<String> now = frames();
-    if (Boolean.getBoolean("golden.record")) {
-      Files.createDirectories(GOLDEN.getParent());
-      Files.write(GOLDEN, now);
-    }
-    assertEquals(Files.readAllLines(GOLDEN), now);
+  void framesAreTheReleasedBytes() {
+    GoldenFiles.PEER.check("frames.golden", String.join("\n", frames()) + "\n");
   }
 
   private static List<String> frames() {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import static dev.kvorum.kvnode.Utf8.text;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.bytes;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.delete;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.named;
@@ -313,10 +314,6 @@ class KeyValueMachineTest {
         .get(EngineKeys.data(bytes(key)))
         .map(StoredValue::decode)
         .map(storedValue -> text(storedValue.value()) + "@" + storedValue.version());
-  }
-
-  private static String text(byte[] bytes) {
-    return new String(bytes, java.nio.charset.StandardCharsets.UTF_8);
   }
 
   @Test

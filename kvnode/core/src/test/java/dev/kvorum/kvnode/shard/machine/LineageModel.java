@@ -24,7 +24,7 @@ import java.util.function.LongFunction;
  * The simplest model of the dependencies between one node's replicas: keys that are taken over are
  * copied at once, and keys that are split off stay until a test removes them.
  */
-public final class LineageModel implements ShardLineage {
+public final class LineageModel extends NoLineage {
 
   private final LongFunction<Engine> newEngine;
   private final Map<Long, Engine> engines = new TreeMap<>();
@@ -78,18 +78,9 @@ public final class LineageModel implements ShardLineage {
   }
 
   @Override
-  public void noteFreezeCommitted(long shard, long frozenIndex) {}
-
-  @Override
-  public void claim(Engine target, ShardCommand.Absorb absorb, long index) {}
-
-  @Override
   public boolean recordClaim(Engine target, ShardCommand.Absorb absorb, long index) {
     return true;
   }
-
-  @Override
-  public void endClaim(Engine target) {}
 
   @Override
   public void absorb(ShardCommand.Absorb absorb, long shiftMillis, Engine target, Batch batch) {
@@ -117,19 +108,6 @@ public final class LineageModel implements ShardLineage {
       restart(childOrigin.child().id());
     }
   }
-
-  @Override
-  public boolean hasPendingChild(Engine parent) {
-    return false;
-  }
-
-  @Override
-  public boolean isNeeded(Engine engine) {
-    return false;
-  }
-
-  @Override
-  public void settled(Engine engine, long index) {}
 
   /** Removes the keys that the shard has split off. */
   public void clean(long shard) {

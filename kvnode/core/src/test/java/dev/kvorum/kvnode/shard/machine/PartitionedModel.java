@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import static dev.kvorum.kvnode.Utf8.text;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.bytes;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.named;
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.put;
@@ -12,7 +13,6 @@ import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -138,9 +138,5 @@ final class PartitionedModel {
     long before = newest.getOrDefault(key, 0L);
     assertTrue(version > before, key + " had version " + before + " and has " + version);
     newest.put(key, version);
-  }
-
-  private static String text(byte[] bytes) {
-    return new String(bytes, StandardCharsets.UTF_8);
   }
 }

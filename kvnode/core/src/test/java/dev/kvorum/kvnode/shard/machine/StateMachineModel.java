@@ -1,5 +1,8 @@
 package dev.kvorum.kvnode.shard.machine;
 
+import static dev.kvorum.kvnode.Utf8.bytes;
+import static dev.kvorum.kvnode.Utf8.text;
+
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
@@ -9,7 +12,6 @@ import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.entry.LogCommand;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -213,13 +215,5 @@ final class StateMachineModel {
 
   private long deadline(long ttlMillis) {
     return ttlMillis == 0 ? Long.MAX_VALUE : stampMillis + ttlMillis;
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static String text(byte[] bytes) {
-    return new String(bytes, StandardCharsets.UTF_8);
   }
 }

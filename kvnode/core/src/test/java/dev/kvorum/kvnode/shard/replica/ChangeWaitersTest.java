@@ -1,11 +1,11 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import static dev.kvorum.kvnode.Utf8.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.shard.replica.ChangeWaiters.WaitResult;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,10 +15,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class ChangeWaitersTest {
   private final ChangeWaiters waiters = new ChangeWaiters(Clock.SYSTEM);
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
-  }
 
   private void changed(String key, long version) {
     waiters.changed(List.of(bytes(key)), version);

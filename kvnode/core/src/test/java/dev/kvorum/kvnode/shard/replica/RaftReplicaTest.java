@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.Await;
 import dev.kvorum.kvnode.clock.FakeClock;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
 import dev.kvorum.kvnode.log.LogBase;
@@ -122,7 +123,7 @@ class RaftReplicaTest {
     }
     replica.close();
     closing.set(true);
-    offering.forEach(RaftReplicaTest::join);
+    offering.forEach(Await::ended);
     assertEquals(taken.get(), ended.get());
   }
 
@@ -156,7 +157,7 @@ class RaftReplicaTest {
         });
     stopping.set(true);
     turns.release();
-    join(driver);
+    Await.ended(driver);
   }
 
   private RaftReplica wokenBy(java.util.concurrent.Semaphore turns) {
@@ -298,13 +299,5 @@ class RaftReplicaTest {
 
   private static PendingRead endless(List<ReadResult> ends) {
     return new PendingRead(PendingRead.Proof.ROUND, Long.MAX_VALUE / 2, ends::add);
-  }
-
-  private static void join(Thread thread) {
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.GoldenFiles;
 import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.Engine;
@@ -20,7 +21,6 @@ import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.shard.machine.ChildOrigin;
 import dev.kvorum.kvnode.shard.machine.DedupeRecord;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
-import dev.kvorum.kvnode.shard.machine.ShardGoldenFiles;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.WriterRecord;
 import dev.kvorum.kvnode.shard.machine.command.Command;
@@ -85,14 +85,14 @@ class CodecTest {
   @Test
   void everyFormatIsAsItWas() {
     for (Kind kind : kinds()) {
-      ShardGoldenFiles.check(kind.name() + ".hex", framed(kind.samples()));
+      GoldenFiles.SHARD.check(kind.name() + ".hex", framed(kind.samples()));
     }
   }
 
   @Test
   void bytesOfAnotherBuildAreReadAndWrittenTheSame() {
     for (Kind kind : kinds()) {
-      for (byte[] sample : unframed(ShardGoldenFiles.bytes(kind.name() + ".hex"))) {
+      for (byte[] sample : unframed(GoldenFiles.SHARD.bytes(kind.name() + ".hex"))) {
         assertArrayEquals(sample, kind.reread().apply(sample), kind.name());
       }
     }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.Await;
 import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
@@ -266,7 +267,7 @@ class RouterTest {
     peers.script = (_, _) -> FakePeers.SILENCE;
     assertEquals(new Outcome.Unknown(), write(1));
     watch.stop();
-    join(watching);
+    Await.ended(watching);
   }
 
   /**
@@ -281,7 +282,7 @@ class RouterTest {
         new Outcome.Created(1), router.write("default", named("once", put("k", "v")), in(10_000)));
     assertEquals(List.of(100L, 101L), peers.asked);
     watch.stop();
-    join(watching);
+    Await.ended(watching);
   }
 
   /**
@@ -299,7 +300,7 @@ class RouterTest {
     long asked = peers.asked.stream().filter(node -> node == 100).count();
     assertTrue(asked < 5, "it was asked " + asked + " times");
     watch.stop();
-    join(watching);
+    Await.ended(watching);
   }
 
   /** The answer lacks writes that were acknowledged while it was on its way. */
@@ -505,13 +506,5 @@ class RouterTest {
 
   private static byte[] elsewhere(long leader) {
     return ReplyCodec.encode(new WriteResult.NotLeader(OptionalLong.of(leader)));
-  }
-
-  private static void join(Thread thread) {
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
   }
 }

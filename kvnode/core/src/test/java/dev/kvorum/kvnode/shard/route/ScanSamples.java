@@ -1,5 +1,7 @@
 package dev.kvorum.kvnode.shard.route;
 
+import static dev.kvorum.kvnode.Utf8.bytes;
+
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.meta.shards.HashRange;
@@ -10,7 +12,6 @@ import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -51,9 +52,5 @@ final class ScanSamples {
             new ShardScan.KeyNotInShard(),
             new ShardScan.Rows(half, List.of(row, expiring), ShardScan.Rest.NOTHING));
     return scans.stream().map(ReplyCodec::encode).toList();
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
   }
 }

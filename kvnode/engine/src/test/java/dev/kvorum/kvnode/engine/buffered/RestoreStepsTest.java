@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.engine.buffered;
 
+import static dev.kvorum.kvnode.Utf8.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -355,9 +356,5 @@ class RestoreStepsTest {
       cursor.forEachRemaining(pair -> keys.add(new String(pair.key())));
     }
     return keys;
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes();
   }
 }

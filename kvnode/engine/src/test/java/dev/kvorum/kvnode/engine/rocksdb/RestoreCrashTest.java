@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.engine.rocksdb;
 
+import static dev.kvorum.kvnode.Utf8.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -151,9 +152,5 @@ class RestoreCrashTest {
       cursor.forEachRemaining(pair -> keys.add(new String(pair.key())));
     }
     return keys;
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes();
   }
 }

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.engine.transfer;
 
+import static dev.kvorum.kvnode.Utf8.bytes;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -422,10 +423,6 @@ class TransferringEngineTest {
                       + new String(pair.value(), StandardCharsets.UTF_8);
                 })
             .toList());
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
   }
 
   /** Fails to apply and restore on demand, like an engine on a full disk. */

@@ -4,8 +4,8 @@ import static dev.kvorum.kvnode.shard.machine.ScriptedLog.bytes;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.kvorum.kvnode.GoldenFiles;
 import dev.kvorum.kvnode.meta.shards.HashRange;
-import dev.kvorum.kvnode.shard.machine.ShardGoldenFiles;
 import dev.kvorum.kvnode.shard.machine.entry.TimeCommand;
 import dev.kvorum.kvnode.shard.machine.format.StoredValue;
 import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
@@ -75,6 +75,6 @@ class TimeFormatsTest {
         assertThrows(IllegalArgumentException.class, () -> decode.apply(cut));
       }
     }
-    ShardGoldenFiles.check(file, all.done());
+    GoldenFiles.SHARD.check(file, all.done());
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.GoldenFiles;
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.EngineUnderTest;
@@ -18,7 +19,6 @@ import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.LineageModel;
 import dev.kvorum.kvnode.shard.machine.OpenEngines;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
-import dev.kvorum.kvnode.shard.machine.ShardGoldenFiles;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.SplitAndMergeTest;
 import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
@@ -54,12 +54,12 @@ class SnapshotFormatTest {
 
   @Test
   void aSnapshotHoldsTheseBytes() throws IOException {
-    ShardGoldenFiles.check("snapshot.hex", written());
+    GoldenFiles.SHARD.check("snapshot.hex", written());
   }
 
   @Test
   void oneOfAnotherBuildIsRead() throws IOException {
-    try (DiskFile file = file(ShardGoldenFiles.bytes("snapshot.hex"))) {
+    try (DiskFile file = file(GoldenFiles.SHARD.bytes("snapshot.hex"))) {
       assertEquals(MARK, SnapshotReader.check(file, () -> {}));
       Engine other = engines.open(EngineUnderTest.ROCKSDB);
       other.restore(new SnapshotReader(file, () -> {}), engine.appliedIndex());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.Await;
 import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.clock.FakeClock;
 import dev.kvorum.kvnode.engine.Batch;
@@ -72,9 +73,9 @@ class ReplicaThreadTest {
     Thread turns = Thread.ofPlatform().daemon().start(replicaThread);
     assertTimeoutPreemptively(ENOUGH, () -> assertEquals(8 * 200, writesOfMany(replica)));
     replicaThread.stop();
-    join(turns);
+    Await.ended(turns);
     writer.stop();
-    join(log);
+    Await.ended(log);
   }
 
   /** Otherwise the thread never sleeps again. */
@@ -103,9 +104,9 @@ class ReplicaThreadTest {
           assertEquals(8 * 200, writesOfMany(replica));
         });
     alone.stop();
-    join(turns);
+    Await.ended(turns);
     writer.stop();
-    join(log);
+    Await.ended(log);
     assertEquals(
         LogPosition.FOUNDING.index() + 1 + 8 * 200, replica.machine().engine().appliedIndex());
   }
@@ -130,9 +131,9 @@ class ReplicaThreadTest {
           awaitTick(alone, thread -> thread == turns);
         });
     alone.stop();
-    join(turns);
+    Await.ended(turns);
     writer.stop();
-    join(log);
+    Await.ended(log);
   }
 
   @Test
@@ -156,9 +157,9 @@ class ReplicaThreadTest {
             .start(alone);
     assertTimeoutPreemptively(
         ENOUGH, () -> assertTrue(failure.get().getCause().getMessage().contains("for the test")));
-    join(turns);
+    Await.ended(turns);
     writer.stop();
-    join(log);
+    Await.ended(log);
   }
 
   /** Otherwise meta's leader misses its heartbeats while a shard is busy. */
@@ -191,7 +192,7 @@ class ReplicaThreadTest {
     Thread turns = Thread.ofPlatform().daemon().start(replicaThread);
     assertTimeoutPreemptively(ENOUGH, () -> ticks.await());
     replicaThread.stop();
-    join(turns);
+    Await.ended(turns);
   }
 
   @ParameterizedTest
@@ -243,7 +244,7 @@ class ReplicaThreadTest {
       assertTrue(replica.offer(new PendingRead(PendingRead.Proof.ROUND, Long.MAX_VALUE, ended)));
     }
     replicaThread.stop();
-    join(turns);
+    Await.ended(turns);
     assertTimeoutPreemptively(ENOUGH, () -> refused.await());
     var late = new CountDownLatch(1);
     replica.offer(new PendingRead(PendingRead.Proof.ROUND, Long.MAX_VALUE, _ -> late.countDown()));
@@ -311,7 +312,7 @@ class ReplicaThreadTest {
     assertTimeoutPreemptively(ENOUGH, () -> done.await());
     assertEquals(List.of(staying), replicaThread.replicas());
     replicaThread.stop();
-    join(turns);
+    Await.ended(turns);
     assertTrue(leaving.hasEnded());
     assertEquals(0, leaving.queued());
   }
@@ -365,14 +366,6 @@ class ReplicaThreadTest {
       return Wal.open(new SimDisk(1), WalOptions.DEFAULTS.withSegmentBytes(1 << 20));
     } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);
-    }
-  }
-
-  private static void join(Thread thread) {
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
     }
   }
 }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.FreePorts;
 import dev.kvorum.kvnode.cli.Typed;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.process.ProcessCluster;
 import dev.kvorum.kvnode.process.TlsProcessTest;
 import dev.kvorum.kvnode.tls.KeyFiles;
@@ -57,9 +56,6 @@ class ClosedConsoleTest {
             "--admin-tls-port=" + ADMIN_PORT);
     cluster = new ProcessCluster(folder, 1, "rocksdb", flags);
     cluster.awaitReady();
-    ProcessCluster.await(
-        "the upgrade is finished",
-        () -> kv("upgrade --json").out().contains("\"level\":" + FeatureLevel.NEWEST + ",\"new"));
     succeeded(kv("keyspaces create carts --mode leaderless --shards 1"));
     succeeded(kv("put --endpoints " + ADMIN + " orders/17 paid"));
     succeeded(kv("put --endpoints " + ADMIN + " salaries/ada secret"));

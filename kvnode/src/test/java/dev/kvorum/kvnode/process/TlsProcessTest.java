@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.FreePorts;
 import dev.kvorum.kvnode.cli.Typed;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.tls.KeyFiles;
 import dev.kvorum.kvnode.tls.TestCa;
 import java.io.IOException;
@@ -52,12 +51,6 @@ public class TlsProcessTest {
         writers.readAll(0);
       }
       roll(cluster, "--tls-nodes=required", "--access=enforced");
-      ProcessCluster.await(
-          "the upgrade is finished",
-          () ->
-              kv(0, "upgrade --json")
-                  .out()
-                  .contains("\"level\":" + FeatureLevel.NEWEST + ",\"newestLevel\""));
       succeeded(kv(0, "users add orders --grant default:orders/:read,write"));
       String token = succeeded(kv(1, "tokens create orders")).strip();
       assertEquals(401, status(cluster, 2, ""));

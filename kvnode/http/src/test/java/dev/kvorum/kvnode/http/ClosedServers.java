@@ -56,7 +56,6 @@ public final class ClosedServers implements AutoCloseable {
             options.with(
                 new HttpTracing(none.slowRequest(), none.events(), none.spans(), writeLog)));
     ports.cluster.date = System::currentTimeMillis; // the certificates are of today
-    ports.cluster.change(ports.cluster.levels.command(ports.cluster.state()));
   }
 
   /** Makes a user, and returns its token. */

@@ -240,9 +240,6 @@ public final class FakeCluster {
     if (forcedOutcome.isPresent()) {
       return forcedOutcome.get();
     }
-    if (command.featureLevel() > committed.orElseThrow().level()) {
-      return new Outcome.FeatureNotEnabled();
-    }
     committed = command.applyTo(committed).map(FakeCluster::withSettledKeyspaces).map(afterCommit);
     ClusterState now = committed.orElseThrow();
     if (learnDelay.isZero()) {

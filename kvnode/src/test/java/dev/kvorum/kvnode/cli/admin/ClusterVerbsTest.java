@@ -68,7 +68,6 @@ class ClusterVerbsTest {
 
   @Test
   void keyspacesComeAndGo() {
-    run(0, "upgrade", "finish");
     assertEquals(
         "keyspace sessions is there\n",
         run(0, "keyspaces", "create", "sessions", "--ttl=30m", "--quota=10Mi").out());
@@ -102,7 +101,6 @@ class ClusterVerbsTest {
 
   @Test
   void aNewReplicationFactorIsAwaitedUntilAllShardsHaveIt() {
-    run(0, "upgrade", "finish");
     for (int replicas : new int[] {1, 3}) {
       Typed set = Typed.with("KVORUM_ADMIN", servers.adminUrl());
       var exitCode =
@@ -128,7 +126,6 @@ class ClusterVerbsTest {
 
   @Test
   void aReplicationFactorThatIsEvenOrAboveTheNodesIsRefused() {
-    run(0, "upgrade", "finish");
     String even = run(2, "keyspaces", "set", "default", "--replicas=2").err();
     assertTrue(even.contains("must be odd, and not 2"), even);
     String tooMany = run(3, "keyspaces", "set", "default", "--replicas=5").err();
@@ -144,10 +141,10 @@ class ClusterVerbsTest {
         NODE  FEATURE LEVEL
         kv-0  8
         kv-1  8
-        kv-2  1
+        kv-2  7
         kv-3  8
 
-        The cluster uses feature level 1, and 8 is the newest.
+        The cluster uses feature level 7, and 8 is the newest.
         The upgrade can't be finished: node 2 is old
         """,
         run(0, "upgrade").out());

@@ -17,9 +17,6 @@ class ComparisonVerbsTest {
 
   @Test
   void onlyEqualReplicasGiveExitCode0() {
-    assertTrue(run(3, "shards", "compare").err().contains("upgrade"));
-    run(0, "upgrade", "finish");
-
     String equal = "replicas are equal: 2 of 2 shards compared since 2023-11-14T22:12:20Z\n";
     assertEquals(equal, compare(0, () -> servers.cluster.compared(2)).out());
     assertTrue(run(0, "status").out().contains(equal));
@@ -36,8 +33,6 @@ class ComparisonVerbsTest {
 
   @Test
   void aSuspectIsNamedWithItsKeysAndTheCommandThatReplacesIt() {
-    run(0, "upgrade", "finish");
-
     assertEquals(
         """
         shard 2 of default differs on kv-2

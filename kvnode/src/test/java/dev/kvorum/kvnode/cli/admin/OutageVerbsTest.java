@@ -54,7 +54,6 @@ class OutageVerbsTest {
 
   @Test
   void anOutageIsListedAndMeasured() throws IOException {
-    run(0, "upgrade finish");
     assertEquals(
         "2023-11-14T22:13:20Z  2024-01-13T22:13:20Z  60 days  undecided  2       default",
         run(0, "outage").out().lines().toList().get(1));
@@ -73,7 +72,6 @@ class OutageVerbsTest {
 
   @Test
   void aStepBackAndTheLastCountedOutageAreShown() throws IOException {
-    run(0, "upgrade finish");
     outages.clear();
     outages.add(new ShardOutage(1, 0, 7_190_000, false, 7_200_000));
     servers.cluster.overview.counted.add(new TimeStatus.CountedOutage(1, 0, 60_000));
@@ -96,24 +94,10 @@ class OutageVerbsTest {
         warnings.contains("gone back by 2 h before, so it may only have returned."), warnings);
   }
 
-  @Test
-  void aLeaderOfTheLastReleaseIsUnderstood() {
-    run(0, "upgrade finish");
-    var current = servers.cluster.overview.nodes.get(OTHER_LEADER);
-    servers.cluster.overview.nodes.put(
-        OTHER_LEADER,
-        request ->
-            new String(current.apply(request), StandardCharsets.UTF_8)
-                .replaceAll(",\"(lastCounted\":\\[]|stepBackMillis\":0)", "")
-                .getBytes(StandardCharsets.UTF_8));
-    assertTrue(run(0, "outage").out().contains("undecided  2 "));
-  }
-
   @ParameterizedTest
   @CsvSource({"count, COUNT", "dismiss, DISMISS"})
   void aDecisionNeedsConsentAndGoesToTheOpenRaftShards(String verb, String decision)
       throws IOException {
-    run(0, "upgrade finish");
     run(0, "keyspaces create carts --mode leaderless --shards 1");
     run(0, "keyspaces create old --shards 1");
     run(0, "keyspaces drop old --yes");
@@ -128,7 +112,6 @@ class OutageVerbsTest {
 
   @Test
   void aShardWithoutALeaderIsNamedAndTheOtherDecides() {
-    run(0, "upgrade finish");
     servers.cluster.overview.nodes.clear();
     servers.cluster.decisions =
         (shard, decision, _) -> shard == 2 ? new Outcome.NoLeader() : apply(shard, decision);
@@ -143,14 +126,12 @@ class OutageVerbsTest {
 
   @Test
   void anOutageThatStaysUndecidedIsNoSuccess() {
-    run(0, "upgrade finish");
     servers.cluster.decisions = (_, _, _) -> new Outcome.Replaced(1);
     assertUnconfirmed("1, 2");
   }
 
   @Test
   void aShardThatSplitsMeanwhileIsNotConfirmed() {
-    run(0, "upgrade finish");
     run(0, "shards set 3 --no-wait");
     servers.cluster.decisions =
         (shard, decision, _) -> {

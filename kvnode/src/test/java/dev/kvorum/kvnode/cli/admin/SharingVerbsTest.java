@@ -11,18 +11,12 @@ import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.io.IOException;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 class SharingVerbsTest {
   @AutoClose private final TestServers servers = new TestServers();
-
-  @BeforeEach
-  void finishUpgrade() {
-    servers.cluster.change(servers.cluster.levels.command(servers.cluster.state()));
-  }
 
   @Test
   void topEscapesKeysAndNamesSilentNodes() throws IOException {

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.leaderless.Version;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.MemberCommand;
@@ -20,7 +19,6 @@ import dev.kvorum.kvnode.meta.NodeCommand.NodeJoined;
 import dev.kvorum.kvnode.meta.NodeCommand.NodeLost;
 import dev.kvorum.kvnode.meta.OperationCause;
 import dev.kvorum.kvnode.meta.OperationCommand;
-import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.meta.RequestValidation;
 import dev.kvorum.kvnode.meta.balance.ClusterObservation.LeaderlessReport;
 import dev.kvorum.kvnode.meta.nodes.NodeHealth;
@@ -171,7 +169,6 @@ class LeaderlessBalanceTest {
 
   @Test
   void aDamagedReplicaIsReplacedWhileTheDrainOfItsNodeHasNowhereToGo() {
-    cluster.does(new RaiseLevel(FeatureLevel.NEWEST, List.of(100L, SPARE, LOST, 103L)));
     cluster.does(new NodeCommand.NodeDrained(SPARE)).does(new NodeCommand.NodeDrained(LOST));
     long damaged = damageReplica();
 

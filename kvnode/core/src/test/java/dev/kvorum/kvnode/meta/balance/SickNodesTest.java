@@ -5,14 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.MemberCommand;
 import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.meta.OperationCommand;
-import dev.kvorum.kvnode.meta.RaiseLevel;
 import dev.kvorum.kvnode.meta.nodes.NodeHealth;
 import dev.kvorum.kvnode.meta.nodes.NodeHealth.Disk;
-import dev.kvorum.kvnode.meta.nodes.NodeInfo;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Meta and shard 1 are on the nodes 100, 101 and 102, and 100 leads both. */
 class SickNodesTest {
   private static final long SHARD = 1;
-  private BalancerFixture cluster = atNewestLevel(3, 3);
+  private BalancerFixture cluster = new BalancerFixture(3, 3, 1);
 
   @ParameterizedTest
   @EnumSource(names = {"SLOW", "HUNG"})
@@ -71,7 +68,7 @@ class SickNodesTest {
 
   @Test
   void oneNodeAtATimeIsGivenUp() {
-    cluster = atNewestLevel(5, 5);
+    cluster = new BalancerFixture(5, 5, 1);
     damageLog(103);
     damageLog(104);
     cluster.does(new NodeCommand.NodeGivenUp(103, 0));
@@ -116,13 +113,6 @@ class SickNodesTest {
         .reaches(SHARD);
 
     assertEquals("the replica was removed", cluster.next(OperationCommand.Abort.class).why());
-  }
-
-  private static BalancerFixture atNewestLevel(int nodes, int replicationFactor) {
-    var cluster = new BalancerFixture(nodes, replicationFactor, 1);
-    return cluster.does(
-        new RaiseLevel(
-            FeatureLevel.NEWEST, cluster.state.nodes().stream().map(NodeInfo::id).toList()));
   }
 
   private static NodeHealth health(Disk disk, List<Long> cutOffFrom, String logDamage) {

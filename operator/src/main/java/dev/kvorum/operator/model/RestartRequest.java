@@ -12,7 +12,6 @@ import java.util.Optional;
 public final class RestartRequest {
 
   private static final String RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
-
   private static final String NONE = "none";
 
   private RestartRequest() {}

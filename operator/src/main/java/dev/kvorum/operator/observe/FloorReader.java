@@ -64,7 +64,8 @@ record FloorReader(
 
   /**
    * A level only rises, so the highest one counts: a node may lag, or replay its log. But if a node
-   * of an older release hears the coordinator, the note is wrong, as after a restore of volumes.
+   * of an older release hears the coordinator, the level in the annotation of the bootstrap record
+   * is wrong, as after a restore of volumes.
    */
   Optional<Integer> level() {
     Stream<Integer> reported = upgrades.values().stream().map(UpgradeInfo::level);
@@ -97,7 +98,7 @@ record FloorReader(
         .map(Integer::parseInt);
   }
 
-  /** Then the cluster has no older node that a restart could take away. */
+  /** If all pods have this release, a restart can take no older node away. */
   private boolean hasOnlyThisRelease(StatefulSet set) {
     return Stream.concat(
             Stream.of(set.getSpec().getTemplate().getSpec()),

@@ -34,7 +34,8 @@ public final class OlderCluster {
     return switch (floor.standing()) {
       case REACHED -> false;
       case UNKNOWN -> hasSet;
-      // A resource that is applied again gets its nodes back, but no upgrade by the default image.
+      // A KVCluster that was deleted and applied again has no StatefulSet. It gets one only with an
+      // older image, or with a request to upgrade.
       case BELOW, WAS_BELOW -> hasSet || floor.olderImage().isEmpty() && !isRequested(floor);
     };
   }

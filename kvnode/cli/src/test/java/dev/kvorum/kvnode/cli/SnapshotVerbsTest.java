@@ -26,13 +26,14 @@ class SnapshotVerbsTest {
 
   private static final String CUT =
       """
-      {"id":"c1","cluster":"x","atMillis":1000,"pauseMicros":1,"leftOut":[],"keyspaces":[
-        {"name":"default","id":"0","mode":"%s","engine":"memory","replicationFactor":1,
+      {"id":"c1","cluster":"x","atMillis":1000,"pauseMicros":1,"leftOut":[],"keyspaceIds":{},"keyspaces":[
+        {"name":"default","id":"0","mode":"%s","historyKeeps":"keys","engine":"memory","replicationFactor":1,
          "shardsWanted":2,"defaultTtlMillis":0,"historyMillis":0,"quotaBytes":0,"shards":[%s,%s]}]}
       """;
   private static final String SHARD =
       """
-      {"id":"%d","node":"7","from":0,"to":1,"term":1,"index":1,"version":9,"stampMillis":1000}
+      {"id":"%d","node":"7","from":0,"to":1,"term":1,"index":1,"version":9,"stampMillis":1000,
+       "wallAheadMillis":0}
       """;
 
   @TempDir private Path folder;

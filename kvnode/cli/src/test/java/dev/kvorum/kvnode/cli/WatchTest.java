@@ -79,7 +79,7 @@ class WatchTest {
             new String[] {"watch", "--from", "start", "--changes", "all", "--json"},
             STREAM + change("list-cursor-1", put),
             STREAM + change("list-cursor-2", put),
-            ScriptedServer.problem(400, "bad-cursor"),
+            ScriptedServer.problem(410, "history-gone"),
             STREAM + change("list-cursor-3", put),
             ScriptedServer.problem(403, "forbidden"));
     String start = "{\"type\":\"start\"}";

@@ -77,7 +77,6 @@ public final class BackupCoordinator implements BackupControl {
 
   @Override
   public Cut cutForIncrement(List<String> keyspaces) {
-
     return cut(keyspaces, KeyspaceSelection.Modes.INCREMENTAL);
   }
 

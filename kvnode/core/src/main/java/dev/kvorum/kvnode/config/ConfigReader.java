@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
  */
 public final class ConfigReader {
 
-  private static final String ORDINAL = "[0-9]{1,6}";
+  private static final String SMALL_NUMBER = "[0-9]{1,6}";
 
   /** At a lower rate, the senders of snapshots would take a resting receiver for dead. */
   private static final long BACKGROUND_RATE_MIN = 1 << 20;
@@ -305,7 +305,7 @@ public final class ConfigReader {
 
   private int number(String name, int max) {
     String text = text(name);
-    if (!text.matches(ORDINAL) || Integer.parseInt(text) < 1 || Integer.parseInt(text) > max) {
+    if (!text.matches(SMALL_NUMBER) || Integer.parseInt(text) < 1 || Integer.parseInt(text) > max) {
       throw wrong(name, "a number from 1 to " + max);
     }
     return Integer.parseInt(text);
@@ -389,7 +389,7 @@ public final class ConfigReader {
 
   private Set<Integer> upgradeWithout() {
     List<String> ordinals = list("upgrade-without");
-    if (!ordinals.stream().allMatch(ordinal -> ordinal.matches(ORDINAL))) {
+    if (!ordinals.stream().allMatch(ordinal -> ordinal.matches(SMALL_NUMBER))) {
       throw wrong("upgrade-without", "the ordinals of missing nodes, as 2 or 3,4");
     }
     return ordinals.stream().map(Integer::valueOf).collect(Collectors.toUnmodifiableSet());

@@ -38,7 +38,10 @@ public final class ControlLoop {
     follower = new ClusterMapFollower(nodeContext);
   }
 
-  /** On the replica thread. Below the floor, meta would apply commands as an old release did. */
+  /**
+   * On the replica thread. Nothing is proposed below the floor, where commands of meta have other
+   * effects.
+   */
   public void tick(long now) {
     if (!map.isBelowFloor()) {
       shardReconciler.tick(now);

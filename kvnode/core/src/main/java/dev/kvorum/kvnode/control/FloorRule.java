@@ -18,8 +18,10 @@ import java.util.stream.Collectors;
  * @param state the newest map that any node has shown
  * @param levels the newest level that each node knows, for all nodes that answer, and for this one
  * @param upgradeWithout the ordinals of the members that the user has confirmed to be missing
+ * @param isMarked whether this node has gone on before, so that older releases refuse its disk
  */
-record FloorRule(ClusterState state, Map<Long, Integer> levels, Set<Integer> upgradeWithout) {
+record FloorRule(
+    ClusterState state, Map<Long, Integer> levels, Set<Integer> upgradeWithout, boolean isMarked) {
 
   /** Why the node must wait, and what the user can do. Empty if it may go on. */
   Optional<String> reasonToWait() {
@@ -44,29 +46,44 @@ record FloorRule(ClusterState state, Map<Long, Integer> levels, Set<Integer> upg
     return older.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "Older nodes are running: %s. Either start the earlier release here again, upgrade release by release, and finish each upgrade; or stop all nodes once, and start them with %s"
-                .formatted(String.join(", ", older), thisRelease()));
+            "Older nodes are running: %s. Stop all nodes once, and start them with %s%s"
+                .formatted(String.join(", ", older), thisRelease(), wayBack()));
   }
 
   private Optional<String> missingNodes() {
     List<NodeInfo> missing =
         state.nodes().stream()
             .filter(node -> !state.removedNodes().contains(node.id()))
-            .filter(node -> !levels.containsKey(node.id()))
+            .filter(node -> !levels.containsKey(node.id()) && !isReplaced(node))
             .toList();
     List<Integer> ordinals = missing.stream().map(NodeInfo::ordinal).sorted().distinct().toList();
     if (hasMajority() && upgradeWithout.containsAll(ordinals)) {
       return Optional.empty();
     }
     return Optional.of(
-        "It waits for %s. Start all nodes with %s, or the earlier release here again%s"
+        "It waits for %s. Start all nodes with %s%s%s"
             .formatted(
                 missing.stream().map(NodeInfo::label).collect(Collectors.joining(", ")),
                 thisRelease(),
+                wayBack(),
                 hasMajority()
                     ? ". If the missing nodes can't be started, restart the others with the setting upgrade-without="
                         + ordinals.stream().map(String::valueOf).collect(Collectors.joining(","))
                     : ""));
+  }
+
+  /** A member can't be running if its successor answers at its address. */
+  private boolean isReplaced(NodeInfo member) {
+    return state
+        .successors(member)
+        .anyMatch(
+            other -> other.address().equals(member.address()) && levels.containsKey(other.id()));
+  }
+
+  private String wayBack() {
+    return isMarked
+        ? ""
+        : ". Or start the earlier release here again, upgrade release by release, and finish each upgrade";
   }
 
   private boolean hasMajority() {

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -26,7 +27,8 @@ import java.util.function.Consumer;
  *   <li>The node opens no replica, so the earlier release still starts from its disk. It asks the
  *       other nodes for their versions and maps until {@link FloorRule} lets it go on.
  *   <li>It marks its disk with the floor, and opens its replicas.
- *   <li>It proposes {@link RaiseLevel} until the map has the floor. Only then does it serve.
+ *   <li>It proposes {@link RaiseLevel} in each round in which that rule still holds, until the map
+ *       has the floor. Only then does it serve.
  * </ol>
  *
  * <p>A node that is killed before it has saved that map begins with the first step again.
@@ -37,7 +39,7 @@ public final class FloorUpgrade {
   private static final long ROUND_NANOS = Duration.ofMillis(200).toNanos();
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /** Running nodes have this long to answer before the user's word that they are missing counts. */
+  /** For so long, a node also waits for the members that {@code upgrade-without} names. */
   private static final long SEARCH_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final NodeContext node;
@@ -47,27 +49,30 @@ public final class FloorUpgrade {
   private final long startNanos;
   private long nextRoundNanos;
   private volatile boolean isInRound;
-  private volatile boolean mayGoOn;
-  private volatile String reasonToWait = "it looks for the other nodes, to raise the feature level";
+  private volatile boolean hasGoneOn;
+  private volatile Optional<String> reasonToWait =
+      Optional.of("it looks for the other nodes, to raise the feature level");
 
   /** Kept out of the node's own map, because the replicas are opened with the map of their disk. */
   private volatile Optional<ClusterState> newestMap = Optional.empty();
 
   /**
    * @param connect connects this node to the members of a newer map
+   * @param isMarked whether the disk is marked with the floor
    * @param open marks the disk with the floor, and then opens the replicas
    * @param meta commits a command in meta
    * @param threads runs each task on a virtual thread of its own
    */
   public record Tools(
       Consumer<ClusterState> connect,
+      BooleanSupplier isMarked,
       Runnable open,
       ClusterControl.MetaWriter meta,
       DeadlineWatch watch,
       Executor threads) {}
 
   /**
-   * @param upgradeWithout the setting of that name
+   * @param upgradeWithout the ordinals of the members that the user has confirmed to be missing
    */
   public FloorUpgrade(
       NodeContext node, PeerNetwork peers, Tools tools, Set<Integer> upgradeWithout) {
@@ -88,19 +93,16 @@ public final class FloorUpgrade {
     }
   }
 
-  /** What the node waits for, and what the user can do; empty once it has gone on. Any thread. */
+  /**
+   * What the node waits for, and what the user can do; empty if nothing holds it up. Any thread.
+   */
   public Optional<String> reasonToWait() {
-    return node.map().isBelowFloor() && !mayGoOn ? Optional.of(reasonToWait) : Optional.empty();
+    return node.map().isBelowFloor() ? reasonToWait : Optional.empty();
   }
 
   private void runRound() {
     try {
-      ClusterState own = node.map().state().orElseThrow();
-      if (mayGoOn) {
-        raise(own);
-      } else {
-        decide(newestMap.orElse(own));
-      }
+      decide(newestMap.or(node.map()::state).orElseThrow());
     } finally {
       isInRound = false;
     }
@@ -110,19 +112,22 @@ public final class FloorUpgrade {
     boolean isSearching =
         !upgradeWithout.isEmpty() && node.clock().nanos() - startNanos < SEARCH_NANOS;
     Map<Long, Integer> levels = askMembers(known);
+    ClusterState newest = newestMap.orElse(known);
+    Set<Integer> confirmed = isSearching ? Set.of() : upgradeWithout;
     Optional<String> reason =
-        new FloorRule(newestMap.orElse(known), levels, isSearching ? Set.of() : upgradeWithout)
-            .reasonToWait();
+        new FloorRule(newest, levels, confirmed, tools.isMarked().getAsBoolean()).reasonToWait();
     if (reason.isEmpty()) {
-      goOn();
-    } else if (!isSearching) {
-      waitFor(reason.get());
+      reasonToWait = reason;
+      goOn(newest);
+    } else if (!isSearching && !reason.equals(reasonToWait)) {
+      reasonToWait = reason;
+      LOG.log(System.Logger.Level.WARNING, reason.get());
     }
   }
 
   /**
-   * Returns the levels of the nodes that answer. One with this version counts only if it has shown
-   * its map, which may have further members.
+   * Returns the levels of the nodes that answer. A node of this release counts only if it has sent
+   * its map, because that map may have further members.
    */
   private Map<Long, Integer> askMembers(ClusterState known) {
     Map<Long, Integer> levels = new HashMap<>(peers.refusedLevels());
@@ -148,27 +153,25 @@ public final class FloorUpgrade {
       return false;
     }
     if (json.length > 0) {
-      ClusterState newer = MetaJson.decode(json, ClusterState.class);
-      newestMap = Optional.of(newer);
-      tools.connect().accept(newer);
+      Optional<ClusterState> newer = MetaJson.decodeIfKnown(json, ClusterState.class);
+      newer.ifPresent(tools.connect());
+      newestMap = newer.or(() -> newestMap);
+      return newer.isPresent();
     }
     return true;
   }
 
-  private void waitFor(String reason) {
-    if (!reason.equals(reasonToWait)) {
-      reasonToWait = reason;
-      LOG.log(System.Logger.Level.WARNING, reason);
+  private void goOn(ClusterState newest) {
+    if (hasGoneOn) {
+      raise(newest);
+      return;
     }
-  }
-
-  private void goOn() {
     LOG.log(
         System.Logger.Level.INFO,
         "this node goes on at feature level {0}: releases before {1} no longer start from its disk",
         FeatureLevel.OLDEST,
         FeatureLevel.release(FeatureLevel.OLDEST));
-    mayGoOn = true;
+    hasGoneOn = true;
     tools.open().run();
   }
 

@@ -40,7 +40,7 @@ public record NodeReport(
    * @param reached the highest epoch that the shard has carried out
    * @param members by replica id
    * @param frozenIndex where its log was frozen for a merge, or 0
-   * @param clock one at most
+   * @param clock empty, except in a report of 0.7.0
    */
   public record ShardReport(
       long shard,
@@ -50,12 +50,7 @@ public record NodeReport(
       long frozenIndex,
       @OmittedIfDefault List<ShardClock> clock) {}
 
-  /**
-   * The time by which a shard's keys expire. The format of a report has it, but no planner reads
-   * it.
-   *
-   * @param loggedMillis the stamp of the last entry
-   */
+  /** Nothing reads it. */
   public record ShardClock(long millis, long loggedMillis, boolean hasDeadlines) {}
 
   /**

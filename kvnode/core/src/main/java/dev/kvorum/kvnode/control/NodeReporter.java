@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.control;
 
 import dev.kvorum.kvnode.control.NodeReport.MemberReport;
 import dev.kvorum.kvnode.control.NodeReport.ReplicaReport;
-import dev.kvorum.kvnode.control.NodeReport.ShardClock;
 import dev.kvorum.kvnode.control.NodeReport.ShardReport;
 import dev.kvorum.kvnode.control.NodeReport.Traffic;
 import dev.kvorum.kvnode.health.KnownHealth;
@@ -12,7 +11,6 @@ import dev.kvorum.kvnode.meta.shards.UnwrittenShard;
 import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.ShardState.Frozen;
-import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.register.RegisterMachine;
 import dev.kvorum.kvnode.shard.machine.register.RegisterState;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
@@ -37,7 +35,6 @@ public final class NodeReporter {
   private final LocalShards local;
   private final Supplier<Set<Long>> adopting;
   private final BooleanSupplier stopping;
-
   private final LongSupplier versionMillis;
   private final Meter meter;
   private volatile Optional<ObservedCluster> clusterView = Optional.empty();
@@ -92,7 +89,6 @@ public final class NodeReporter {
     this.local = local;
     this.adopting = adopting;
     this.stopping = stopping;
-
     this.versionMillis = versionMillis;
     this.meter = meter;
   }
@@ -101,7 +97,6 @@ public final class NodeReporter {
    * @param backNanos the time since the same node asked last
    */
   NodeReport report(long backNanos) {
-
     return new NodeReport(
         stopping.getAsBoolean(),
         local.replicas().stream().filter(RaftReplica::leads).map(this::shard).toList(),
@@ -173,7 +168,6 @@ public final class NodeReporter {
     RaftReplica replica = read.replica();
     Optional<ShardState> state = read.state();
     if (state.isPresent()) {
-
       boolean isWritten = replica.machine().wasWritten(); // after the state, so it is no older
       List<UnwrittenShard> unwritten =
           !isWritten && replica.machine().isStillIn(state.get())
@@ -212,14 +206,7 @@ public final class NodeReporter {
         Math.max(status.committedEpoch(), state.map(ShardState::epoch).orElse(0L)),
         members,
         frozenIndex(state),
-        clock(replica));
-  }
-
-  private List<ShardClock> clock(RaftReplica replica) {
-    StateMachine machine = replica.machine();
-    boolean hasDeadlines =
-        machine.keyValues().filter(keys -> keys.removals().hasDeadlines()).isPresent();
-    return List.of(new ShardClock(replica.stampMillis(), machine.stampMillis(), hasDeadlines));
+        List.of());
   }
 
   private static long frozenIndex(Optional<ShardState> state) {

@@ -38,7 +38,6 @@ final class ObservationBuilder {
 
   ObservationBuilder(Map<Long, NodeReport> reports) {
     this.reports = reports;
-
     reports.values().forEach(report -> here.putAll(report.here()));
     reports.forEach(
         (node, report) ->

@@ -115,7 +115,6 @@ final class OperationCoordinator {
     stallDetector
         .newlyStalled(balancerPlan.waiting(), now)
         .forEach(each -> LOG.log(System.Logger.Level.INFO, "waiting: " + describe(each)));
-
     Map<Long, ShardSummary> shards = ObservedCluster.summaries(seen);
     nodeReporter.setClusterView(
         Optional.of(

@@ -62,7 +62,6 @@ public final class RestoreRequests {
 
   /** Says whether all of these restores could begin, one after the other. It changes nothing. */
   public AdminRequestOutcome check(List<Plan> plans) {
-
     plans.stream().findFirst().ifPresent(this::awaitRun);
     ClusterState state = control.state().orElseThrow();
     int nodes =
@@ -77,7 +76,6 @@ public final class RestoreRequests {
 
   /** Makes a keyspace that takes the rows of a backup. */
   public KeyspaceRequests.Made begin(Plan plan) {
-
     awaitRun(plan);
     RestoreCheck check = checkFor(0);
     return control
@@ -100,7 +98,6 @@ public final class RestoreRequests {
   }
 
   private AdminRequestOutcome record(RestoreRecordCommand command, Predicate<ClusterState> isDone) {
-
     // Only meta can refuse it: the map here may lack the start of the run.
     return control.submit(
         new ClusterControl.AdminRequest(

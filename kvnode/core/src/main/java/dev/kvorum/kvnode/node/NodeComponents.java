@@ -123,7 +123,7 @@ public final class NodeComponents {
         new NodeReporter(
             node.local(),
             hosting::dependentReplicas,
-            () -> draining,
+            () -> draining || node.map().isBelowFloor(),
             versions::millis,
             node.meter());
     var leaderless = new LeaderlessFeature(node, versions);
@@ -133,6 +133,7 @@ public final class NodeComponents {
     var floorTools =
         new FloorUpgrade.Tools(
             connections,
+            () -> membership.level() >= FeatureLevel.OLDEST,
             this::openAtFloor,
             node.router()::change,
             node.deadlines(),
@@ -348,7 +349,8 @@ public final class NodeComponents {
   }
 
   /**
-   * A founder has opened its replicas already if its cluster only turns out to be below the floor.
+   * The replicas may be open already: a founder begins with a map at the floor, and may learn from
+   * the log of meta that older nodes have formed the cluster.
    */
   private void openAtFloor() {
     disk.write(

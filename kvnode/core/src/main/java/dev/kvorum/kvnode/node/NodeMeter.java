@@ -102,7 +102,6 @@ final class NodeMeter implements NodeReporter.Meter {
 
   @Override
   public NodeCapacity capacity() {
-
     return new NodeCapacity(
         log.space().sizeBytes(),
         log.space().usableBytes(),

@@ -63,12 +63,10 @@ public enum PeerRequestKind {
   }
 
   private final int code;
-
   private final Handler handler;
 
   PeerRequestKind(int code, Handler handler) {
     this.code = code;
-
     this.handler = handler;
   }
 

@@ -115,7 +115,6 @@ final class MergePlanner {
         return false;
       }
     }
-
     ShardDescriptor donor = pair.donor();
     return !wasGivenUpLately(balancerContext, pair)
         && balancerContext.hasRoomToReshard(

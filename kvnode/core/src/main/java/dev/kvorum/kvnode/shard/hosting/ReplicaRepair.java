@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.View;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.nodes.NodeHealth.DamagedReplica;
 import dev.kvorum.kvnode.meta.nodes.NodeHealth.Repair;
@@ -38,9 +39,6 @@ final class ReplicaRepair {
   private static final System.Logger LOG = System.getLogger(ReplicaRepair.class.getName());
   private static final int CAUSE_CHARS_MAX = 300;
 
-  /** A disk whose map has a lower feature level may be from 0.5.0, which records no dependency. */
-  private static final int LEVEL_OF_RECORDS = 6;
-
   private final long self;
   private final ReplicaContext context;
   private final RepairPolicy policy;
@@ -53,9 +51,6 @@ final class ReplicaRepair {
 
   /** Why a store has failed while a replica was opened; the next review closes it. */
   private Optional<String> storeFailure = Optional.empty();
-
-  /** Whether this run of the node has begun with a map below {@link #LEVEL_OF_RECORDS}. */
-  private volatile boolean mayLackRecords;
 
   private volatile List<Long> rebuiltFor = List.of();
   private volatile List<DamagedReplica> published = List.of();
@@ -73,14 +68,6 @@ final class ReplicaRepair {
     this.context = context;
     this.policy = policy;
     this.storage = storage;
-    context.map().addListener(this::noteLevel);
-    context.map().state().ifPresent(this::noteLevel);
-  }
-
-  private void noteLevel(ClusterState state) {
-    if (state.level() < LEVEL_OF_RECORDS) {
-      mayLackRecords = true;
-    }
   }
 
   /** Thread-safe. */
@@ -232,12 +219,13 @@ final class ReplicaRepair {
     boolean isChildUnopened =
         !parent.isWithoutState() && dependencies.hasUnrecordedChild(parent.id());
     return dependencies.isNeededAsParent(parent.id()) && !isChildUnopened
-        || mayLackRecords && mayHaveUnreadChild(state, shard, parent);
+        || !context.map().allows(FeatureLevel.NEWEST) && mayHaveUnreadChild(state, shard, parent);
   }
 
   /**
    * Version 0.5.0 records no dependency, and a start can't learn of it if the child and its parent
-   * are both unreadable. So any younger replica of the keyspace that has no state may be a child.
+   * are both unreadable. So any younger replica of the keyspace that has no state may be a child. A
+   * disk may come from that version until the upgrade is finished.
    */
   private boolean mayHaveUnreadChild(
       ClusterState state, ShardDescriptor shard, HostedReplica parent) {

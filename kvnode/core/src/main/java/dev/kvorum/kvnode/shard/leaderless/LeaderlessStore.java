@@ -80,7 +80,6 @@ public final class LeaderlessStore implements KeyValueStore {
     if (needsRaft(command)) {
       return Optional.of(new Outcome.NeedsRaft(keyspace));
     }
-
     return command instanceof Command.Put && map.isFull(keyspace)
         ? Optional.of(new Outcome.QuotaExceeded())
         : Optional.empty();
@@ -110,7 +109,6 @@ public final class LeaderlessStore implements KeyValueStore {
 
   /** Stores rows of a backup in a loading shard, which must own all of them. */
   public Outcome.OfWrite load(long shard, List<BackupRow> rows, long deadlineNanos) {
-
     return RequestRetry.of(
             router.retries(), () -> map.shard(shard).filter(found -> found.settings().loading()))
         .run(new QuorumLoad(context, rows), deadlineNanos);
@@ -144,7 +142,6 @@ public final class LeaderlessStore implements KeyValueStore {
     if (group.writer().isPresent()) {
       return Collections.nCopies(writes.size(), new Outcome.NeedsRaft(keyspace));
     }
-
     List<Optional<Outcome.OfWrite>> refusals =
         writes.stream().map(each -> refusal(keyspace, each)).toList();
     List<Command.Write> accepted =

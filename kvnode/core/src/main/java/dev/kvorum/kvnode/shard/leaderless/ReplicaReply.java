@@ -111,7 +111,6 @@ sealed interface ReplicaReply {
       }
       case Gap(JournalPosition end) -> end.encode(begin(GAP)).done();
       case InEpoch(long epoch) -> begin(IN_EPOCH).u64(epoch).done();
-
       case Busy(Limit limit) -> begin(BUSY_AT_LIMIT).u8(limit.number()).done();
       case DiskFull _ -> begin(DISK_FULL).done();
       case MemoryFull _ -> begin(MEMORY_FULL).done();

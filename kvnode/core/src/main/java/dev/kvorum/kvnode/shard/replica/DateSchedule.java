@@ -35,7 +35,6 @@ final class DateSchedule {
 
   private final KeyValueMachine machine;
   private final RaftCore core;
-
   private final Clock clock;
   private Optional<Proposed> latest = Optional.empty();
 

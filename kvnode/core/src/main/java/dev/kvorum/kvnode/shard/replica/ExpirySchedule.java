@@ -37,7 +37,6 @@ final class ExpirySchedule {
   private static final long CLEANUP_DELAY_MILLIS = 1_000;
 
   private final KeyValueMachine machine;
-
   private long begunNanos;
   private long restUntilNanos;
   private boolean isUnderWay;

@@ -47,7 +47,6 @@ public record ReadGroup(List<byte[]> keys, int bytesMax) {
         break;
       }
       if (outcome instanceof Outcome.Locked) {
-
         locked.add(key);
       }
       bytes += outcome instanceof Outcome.Found found ? found.value().length : 0;

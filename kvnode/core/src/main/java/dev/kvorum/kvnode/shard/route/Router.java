@@ -225,7 +225,6 @@ public final class Router implements KeyValueStore {
 
   @Override
   public ChangesResult changes(String keyspace, ChangesRequest request, long deadlineNanos) {
-
     ChangesResult result =
         RequestRetry.ofKey(uncounted, keyspace, (int) request.range().from())
             .run(new ChangesRead(request, replicas, () -> notFound(keyspace)), deadlineNanos);
@@ -277,7 +276,6 @@ public final class Router implements KeyValueStore {
             repeatOf(step),
             replicas,
             Outcome.KeyspaceNotReady::new);
-
     RequestRetry<ShardDescriptor> retry =
         RequestRetry.ofKeyWhile(
             step instanceof TransactionStep.Decide ? shared : uncounted,

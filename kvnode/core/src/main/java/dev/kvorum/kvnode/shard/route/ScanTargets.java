@@ -40,7 +40,6 @@ record ScanTargets(Optional<Group<LocalShard>> local, List<Group<RemoteShard>> r
       ToIntFunction<ShardDescriptor> failures,
       NodeContext node) {
     Comparator<Long> preference = mostShardsFirst(shards, node.self());
-
     var local = new Group<LocalShard>();
     SequencedMap<Long, Group<RemoteShard>> remote = new LinkedHashMap<>();
     for (ShardDescriptor shard : shards) {

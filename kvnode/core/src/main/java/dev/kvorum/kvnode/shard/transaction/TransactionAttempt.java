@@ -80,7 +80,6 @@ final class TransactionAttempt {
   }
 
   private void prepare(int part, int readBytesMax) {
-
     var step =
         new TransactionStep.Prepare(
             id, others.operations(part), readBytesMax, /* sparesHistory= */ true);

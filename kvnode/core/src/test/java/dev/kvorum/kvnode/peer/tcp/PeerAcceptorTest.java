@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.peer.tcp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.kvorum.kvnode.heap.HeapBudget;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.peer.PeerAddress;
 import dev.kvorum.kvnode.peer.PeerIdentity;
 import dev.kvorum.kvnode.peer.PeerSettings;
@@ -60,7 +61,7 @@ class PeerAcceptorTest {
             new PeerIdentity(node, Optional.of(TestPeer.CLUSTER), 1),
             new PeerAddress("127.0.0.1", 0),
             "",
-            1,
+            FeatureLevel.OLDEST,
             TestPeer.LIMITS,
             Optional.empty(),
             HeapBudget.ofThisJvm());

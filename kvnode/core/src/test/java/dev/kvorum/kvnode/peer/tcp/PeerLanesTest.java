@@ -51,9 +51,12 @@ class PeerLanesTest extends OverBothChannels {
         one.lanes().send(2, Messages.heartbeat(1));
         Await.until("a message arrives", () -> again.rounds().equals(List.of(1L)));
       }
+      // A lane to the first process may open and close once more while that process ends.
+      List<String> events = one.events();
+      int restart = events.indexOf("booted 2 8");
+      assertEquals(List.of("booted 2 7", "opened 2"), events.subList(0, 2));
       assertEquals(
-          List.of("booted 2 7", "opened 2", "closed 2", "booted 2 8", "opened 2"),
-          one.events().subList(0, 5));
+          List.of("closed 2", "booted 2 8", "opened 2"), events.subList(restart - 1, restart + 2));
     }
   }
 

@@ -37,8 +37,8 @@ class ReadGroupTest {
 
   /** The lock of key 1 ends while the group is read. */
   @ParameterizedTest
-  @CsvSource({"1 2 1 3, Locked Found Locked Found", "2 1 3, Found"})
-  void aLockedKeyStaysLockedForItsGroupAndIsNamedFirst(String keys, String outcomes) {
+  @CsvSource({"1 2 1 3, Locked Found Locked Found", "2 1 3 1, Found Locked Found Locked"})
+  void aLockedKeyStaysLockedForItsGroup(String keys, String outcomes) {
     var isLocked = new AtomicBoolean(true);
     List<Outcome.OfRead> read =
         new ReadGroup(

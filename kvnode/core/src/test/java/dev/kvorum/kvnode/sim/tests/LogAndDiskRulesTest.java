@@ -4,14 +4,12 @@ import static dev.kvorum.kvnode.sim.tests.Commands.delete;
 import static dev.kvorum.kvnode.sim.tests.Commands.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.log.RecoveredReplica;
 import dev.kvorum.kvnode.log.SyncPolicy;
 import dev.kvorum.kvnode.log.Wal;
-import dev.kvorum.kvnode.log.WalDamagedException;
 import dev.kvorum.kvnode.meta.shards.PartitionKey;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.raft.LogPosition;
@@ -21,12 +19,12 @@ import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
 import dev.kvorum.kvnode.shard.route.RouteTestAccess;
 import dev.kvorum.kvnode.sim.Scenario;
-import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.clients.SimClient;
 import dev.kvorum.kvnode.sim.world.SimNode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -69,12 +67,9 @@ class LogAndDiskRulesTest {
       cluster.boot(follower);
       cluster.untilConverged();
       cluster.kill(follower);
-      String segment = "wal/" + follower.disk().list("wal").getFirst();
-      follower.disk().flipBit(segment, 400 * Byte.SIZE);
-      var refused = assertThrows(SimFailure.class, () -> cluster.boot(follower));
-      assertInstanceOf(WalDamagedException.class, refused.getCause());
-      assertTrue(
-          refused.getCause().getMessage().contains(segment), refused.getCause().getMessage());
+      assertTrue(follower.logDamage.add(follower.disk(), new SplittableRandom(1), false));
+      cluster.boot(follower);
+      assertEquals(SimNode.State.REFUSED, follower.state());
       assertInstanceOf(Outcome.Replaced.class, cluster.write(put("k1", "the others go on")));
     }
   }

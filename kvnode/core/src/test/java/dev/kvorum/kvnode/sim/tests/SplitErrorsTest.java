@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.transfer.OrphanedKeySweeper;
 import dev.kvorum.kvnode.log.Dependency;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.ShardLoss;
 import dev.kvorum.kvnode.meta.shards.HashRange;
@@ -178,12 +179,11 @@ class SplitErrorsTest {
   @CsvSource({"false, false", "false, true", "true, false", "true, true"})
   void aSplitWithoutARecordLosesNothing(boolean failsParent, boolean failsChild)
       throws IOException {
-    begin(new SplittingCluster(3, EngineKind.ROCKSDB));
+    begin(new SplittingCluster(3, EngineKind.ROCKSDB, FeatureLevel.OLDEST));
     List<SimNode> two = splitWithoutOneNode();
     two.forEach(cluster::kill);
     for (SimNode node : two) {
       split.eraseDependencies(node);
-      split.lowerSavedLevel(node);
       if (failsParent) {
         split.makeUnreadable(node, split.parent);
       }

@@ -2,20 +2,14 @@ package dev.kvorum.kvnode.sim.tests;
 
 import static dev.kvorum.kvnode.sim.tests.Commands.put;
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.transfer.TransferringEngine;
-import dev.kvorum.kvnode.log.ChecksummedJson.ChecksumStatus;
-import dev.kvorum.kvnode.log.DataFiles;
 import dev.kvorum.kvnode.log.Dependency;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.Wal;
-import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.FormedCluster;
-import dev.kvorum.kvnode.meta.MetaJson;
-import dev.kvorum.kvnode.meta.map.MetaFile;
 import dev.kvorum.kvnode.meta.nodes.NodeHealth;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -31,7 +25,6 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 
 /** A cluster with one shard, whose split a test can stop half way. */
@@ -48,10 +41,18 @@ final class SplittingCluster implements AutoCloseable {
   final long child;
 
   SplittingCluster(int nodes, EngineKind engine) {
+    this(nodes, engine, FeatureLevel.NEWEST);
+  }
 
+  SplittingCluster(int nodes, EngineKind engine, int level) {
     var shape = new Scenario.Shape(nodes, 1, nodes, engine);
     cluster = DirectedCluster.of(shape, LIMITS, DirectedCluster.WAL);
-    cluster.raiseLevel();
+    if (level == FeatureLevel.NEWEST) {
+      cluster.raiseLevel();
+    } else {
+      cluster.restartWith(level);
+      cluster.registerFirstStarts();
+    }
     KEYS.forEach(
         key -> assertInstanceOf(Outcome.Created.class, cluster.write(put(key, "value of " + key))));
     parent = cluster.shard();
@@ -148,18 +149,6 @@ final class SplittingCluster implements AutoCloseable {
       wal.dependencies().keySet().forEach(id -> wal.setDependency(id, Optional.empty(), () -> {}));
       while (wal.doWork(0) > 0) {}
     }
-  }
-
-  /** Makes the map on a stopped node's disk an older one, with the feature level of 0.5.0. */
-  void lowerSavedLevel(SimNode node) throws IOException {
-    var file =
-        new MetaFile<>(
-            node.disk(), DataFiles.CLUSTER_MAP, ClusterState.class, Set.of(ChecksumStatus.WHOLE));
-    ClusterState saved = FormedCluster.atLevel(file.read().orElseThrow(), 5);
-    String older =
-        new String(MetaJson.encode(saved), UTF_8)
-            .replaceFirst("\"version\":\\d+", "\"version\":" + (saved.version() - 1));
-    file.write(MetaJson.decode(older.getBytes(UTF_8), ClusterState.class));
   }
 
   static NodeHealth healthOf(SimNode node) {

@@ -67,7 +67,7 @@ record ClusterService(NodeControl node, ClusterControl cluster) {
   }
 
   private Answer<OperationInfo> operation(long id) {
-    ClusterState state = member(cluster.stateWithOperation(id));
+    ClusterState state = requireMember(cluster.stateWithOperation(id));
     Optional<RequestRefusal> unknown = RequestValidation.unknownOperation(state, id);
     if (unknown.isPresent()) {
       return Answer.problem(
@@ -79,7 +79,7 @@ record ClusterService(NodeControl node, ClusterControl cluster) {
   }
 
   private Answer<OperationInfo> abort(long id) {
-    member(cluster.stateWithOperation(id));
+    requireMember(cluster.stateWithOperation(id));
     return answer(cluster.shards().abort(id), now -> OperationJson.of(id, now, Optional.empty()));
   }
 
@@ -134,10 +134,10 @@ record ClusterService(NodeControl node, ClusterControl cluster) {
   }
 
   private ClusterState state() {
-    return member(cluster.state());
+    return requireMember(cluster.state());
   }
 
-  static ClusterState member(Optional<ClusterState> state) {
+  static ClusterState requireMember(Optional<ClusterState> state) {
     return state.orElseThrow(
         () ->
             Problem.of(

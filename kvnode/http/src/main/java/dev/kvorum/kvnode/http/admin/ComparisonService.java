@@ -12,7 +12,7 @@ record ComparisonService(ClusterControl cluster) {
   void bind(AdminRouter router) {
     router.on(
         AdminRoutes.COMPARISON,
-        call -> Answer.ok(info(ClusterService.member(cluster.state()), call)));
+        call -> Answer.ok(info(ClusterService.requireMember(cluster.state()), call)));
     router.on(
         AdminRoutes.COMPARE,
         call ->

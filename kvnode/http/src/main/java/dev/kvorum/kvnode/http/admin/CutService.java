@@ -74,7 +74,7 @@ final class CutService {
   private Answer<JsonNode> cut(AdminCall call) {
     JsonNode body = body(BodyReader.read(call.request(), BODY_BYTES_MAX));
     List<String> keyspaces = body.path("keyspaces").valueStream().map(JsonNode::textValue).toList();
-    ClusterService.member(cluster.state());
+    ClusterService.requireMember(cluster.state());
     try {
       Cut cut = cut(body, keyspaces);
       metrics.cutMade(TimeUnit.MICROSECONDS.toNanos(cut.pauseMicros()));
@@ -118,7 +118,6 @@ final class CutService {
       case NO_SUCH_KEYSPACE -> ProblemType.KEYSPACE_NOT_FOUND;
       case LEADERLESS -> ProblemType.NEEDS_RAFT;
       case NO_RENEWALS -> ProblemType.HISTORY_OFF;
-
       case IN_USE -> ProblemType.CUT_IN_USE;
       case UNAVAILABLE -> ProblemType.NO_LEADER;
     };
@@ -151,7 +150,7 @@ final class CutService {
     WatchCursor cursor =
         WatchCursor.parse(text)
             .orElseThrow(() -> QueryParameters.bad("after", "takes the cursor of a watch."));
-    ClusterState state = ClusterService.member(cluster.state());
+    ClusterState state = ClusterService.requireMember(cluster.state());
     if (state
         .shard(shard)
         .flatMap(found -> state.keyspace(found.keyspace()))
@@ -191,7 +190,7 @@ final class CutService {
             query.bytes64("from64").orElse(new byte[0]),
             bytesMax(query),
             query.flag("sum-only"));
-    ClusterService.member(cluster.state());
+    ClusterService.requireMember(cluster.state());
     return switch (cluster.backups().readLeaderless(page)) {
       case CutReply.Page(byte[] encoded) -> binary(encoded);
       case CutReply.Failed(String why) ->

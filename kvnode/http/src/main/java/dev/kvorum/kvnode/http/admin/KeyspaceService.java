@@ -109,7 +109,6 @@ final class KeyspaceService {
     if (existing.isEmpty() && onlyChanges) {
       return Answer.problem(unknown(state, name));
     }
-
     if (existing.isPresent()) {
       return change(existing.get(), body);
     }
@@ -332,6 +331,6 @@ final class KeyspaceService {
   }
 
   private ClusterState state() {
-    return ClusterService.member(cluster.state());
+    return ClusterService.requireMember(cluster.state());
   }
 }

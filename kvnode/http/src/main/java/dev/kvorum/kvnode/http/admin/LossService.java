@@ -119,7 +119,6 @@ record LossService(ClusterControl cluster) {
   }
 
   private RecoveryPlan plan(ClusterState state, Keyspace keyspace) {
-
     return cluster.backups().planRecovery(state, evidence(state).of(keyspace));
   }
 
@@ -231,6 +230,6 @@ record LossService(ClusterControl cluster) {
   }
 
   private ClusterState state() {
-    return ClusterService.member(cluster.state());
+    return ClusterService.requireMember(cluster.state());
   }
 }

@@ -26,7 +26,7 @@ record OutageService(ClusterControl cluster, OverviewRounds rounds) {
   }
 
   private Answer<OutageList> show() {
-    ClusterService.member(cluster.state());
+    ClusterService.requireMember(cluster.state());
     return Answer.ok(rounds.outages());
   }
 
@@ -43,7 +43,7 @@ record OutageService(ClusterControl cluster, OverviewRounds rounds) {
    * Succeeds only if all shards have confirmed, and no leader has an undecided outage afterwards.
    */
   private Answer<OutageList> decide(TimeCommand.Decision decision) {
-    ClusterService.member(cluster.state());
+    ClusterService.requireMember(cluster.state());
     List<Long> unconfirmed = cluster.outages().decide(decision);
     OutageList after = rounds.outages();
     List<String> open =

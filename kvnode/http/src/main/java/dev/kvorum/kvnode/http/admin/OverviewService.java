@@ -58,7 +58,7 @@ final class OverviewService {
   }
 
   private HttpResponse overview(AdminCall call) {
-    ClusterService.member(cluster.state());
+    ClusterService.requireMember(cluster.state());
     byte[] json = rounds.answer(call.query().text("since").orElse(""));
     var headers = List.of(Json.CONTENT_TYPE, CacheControl.NO_CACHE, Gzip.VARY);
     return Gzip.isAccepted(call.request())

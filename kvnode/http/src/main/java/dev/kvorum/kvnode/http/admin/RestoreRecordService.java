@@ -28,7 +28,8 @@ record RestoreRecordService(ClusterControl cluster) {
   }
 
   private Answer<RestoreList> list() {
-    List<RestoreRecord> records = ClusterService.member(cluster.state()).restores().records();
+    List<RestoreRecord> records =
+        ClusterService.requireMember(cluster.state()).restores().records();
     return Answer.ok(new RestoreList(records.stream().map(RestoreRecordService::info).toList()));
   }
 

@@ -183,6 +183,6 @@ final class RestoreService {
   }
 
   private ClusterState state() {
-    return ClusterService.member(cluster.state());
+    return ClusterService.requireMember(cluster.state());
   }
 }

@@ -32,7 +32,7 @@ record TopService(ClusterControl cluster, ClusterUsage usage) {
   private TopInfo top(AdminCall call) {
     Comparator<Counts> order = order(call.query()).thenComparingLong(Counts::requests).reversed();
     int limit = limit(call.query());
-    TopInfo all = usage.report(ClusterService.member(cluster.state()));
+    TopInfo all = usage.report(ClusterService.requireMember(cluster.state()));
     return new TopInfo(
         all.seconds(),
         first(all.users(), order, limit),

@@ -159,7 +159,7 @@ record UserService(ClusterControl cluster) {
                   AdminRequestResponses.problem(why, unknown).detail(),
                   Map.of(
                       "silentNodes",
-                      silentNodes(ClusterService.member(cluster.state())).stream()
+                      silentNodes(ClusterService.requireMember(cluster.state())).stream()
                           .map(AdminJson::write)
                           .toList())));
       default ->
@@ -182,7 +182,7 @@ record UserService(ClusterControl cluster) {
   }
 
   private AccessState access() {
-    return ClusterService.member(cluster.state()).access();
+    return ClusterService.requireMember(cluster.state()).access();
   }
 
   private static String userName(String text) {

@@ -36,7 +36,7 @@ public record Problem(
     return new Problem(type, detail, Map.of());
   }
 
-  /** The member {@code limit}, which a refusal by a node of an older version lacks. */
+  /** The member {@code limit}, unless another node has refused without naming it. */
   public Optional<String> limitMember() {
     return limit.filter(reached -> reached != Limit.UNKNOWN).map(Limit::label);
   }

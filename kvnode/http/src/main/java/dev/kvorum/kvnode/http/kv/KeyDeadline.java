@@ -34,7 +34,6 @@ final class KeyDeadline {
 
   /** A client that gets {@link #KEEPS_TTL} relies on all nodes to take {@code ttl=keep}. */
   static HttpResponse.Whole addTo(HttpResponse.Whole response, Outcome.Found found, int level) {
-
     return withDeadline(
         level < FeatureLevel.KEPT_TTLS ? response : response.with(KEEPS_TTL), found);
   }

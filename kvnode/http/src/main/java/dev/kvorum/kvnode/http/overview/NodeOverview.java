@@ -39,7 +39,7 @@ record NodeOverview(
    * @param silentMillis by the id of each node that it no longer hears
    * @param replicas by shard
    * @param sweepAgeMillis by shard, of the leaderless replicas that have swept
-   * @param time always one
+   * @param time always one; the JSON has it in a list
    * @param admin its admin port; none on Kubernetes, or if the node doesn't know feature level 8
    */
   record Status(

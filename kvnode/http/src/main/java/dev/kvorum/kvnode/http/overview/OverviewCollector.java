@@ -176,7 +176,6 @@ final class OverviewCollector {
     Optional<Heard> last = heard(info.id());
     Optional<NodeOverview> told = Optional.ofNullable(answers.get(info.id())).map(Answer::overview);
     OptionalInt level = levelOf(info.id());
-
     OverviewNode.State state =
         told.map(answer -> OverviewNode.State.of(answer.status().phase()))
             .orElse(OverviewNode.State.SILENT);

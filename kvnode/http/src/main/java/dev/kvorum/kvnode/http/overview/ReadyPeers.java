@@ -31,7 +31,6 @@ public record ReadyPeers(ClusterControl cluster, long self) {
     if (cluster.levels().levelOf(node).isEmpty() || source.silentSinceNanos().containsKey(node)) {
       return CompletableFuture.completedFuture(false);
     }
-
     return source
         .ask(node, OverviewRequest.PHASE, source.clock().nanos() + TIMEOUT_NANOS)
         .thenApply(

@@ -73,7 +73,6 @@ record SicknessWarnings(Overview overview, Runbook runbook) {
     return switch (damaged.repair()) {
       case AUTOMATIC, REQUESTED ->
           runbook.readLog("The node rebuilds its data from the others. Check its disk.", node);
-
       case TURNED_OFF -> byHand("Its setting auto-repair is off.", node, damaged);
       case TOO_OFTEN ->
           byHand(

@@ -2,13 +2,10 @@ package dev.kvorum.operator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.sun.net.httpserver.HttpServer;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.operator.observe.AdminEndpoint;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -26,18 +23,12 @@ class IdleConnectionsTest {
   @Test
   void aRequestAfterAPauseHasANewConnection() throws Exception {
     Set<Integer> ports = ConcurrentHashMap.newKeySet();
-    HttpServer node =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    node.createContext(
-        "/",
-        exchange -> {
-          ports.add(exchange.getRemoteAddress().getPort());
-          exchange.sendResponseHeaders(200, 0);
-          exchange.getResponseBody().write("{\"nodeId\":\"1\"}".getBytes(StandardCharsets.UTF_8));
-          exchange.close();
-        });
-    node.start();
-    try {
+    FakeAdminPort.Handler status =
+        request -> {
+          ports.add(request.getRemoteAddress().getPort());
+          return new FakeAdminPort.Answer(200, "{\"nodeId\":\"1\"}");
+        };
+    try (var node = new FakeAdminPort("/", status)) {
       Process operator =
           new ProcessBuilder(
                   Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -45,15 +36,13 @@ class IdleConnectionsTest {
                   "-cp",
                   System.getProperty("java.class.path"),
                   TwoRequests.class.getName(),
-                  "127.0.0.1:" + node.getAddress().getPort())
+                  node.address())
               .redirectErrorStream(true)
               .start();
       String output = new String(operator.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
       assertEquals(0, operator.waitFor(), output);
       assertEquals(2, ports.size());
-    } finally {
-      node.stop(0);
     }
   }
 

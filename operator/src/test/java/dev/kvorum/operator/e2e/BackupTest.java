@@ -199,11 +199,11 @@ class BackupTest {
   }
 
   private BackupJob killAt(String request, Job manifest) {
-    s3.proxy().stall(request);
+    s3.stall(request);
     BackupJob job = BackupJob.beginKillable(cluster, manifest);
-    s3.proxy().awaitStall();
+    s3.awaitStall();
     job.kill();
-    s3.proxy().passAll();
+    s3.passAll();
     return job;
   }
 

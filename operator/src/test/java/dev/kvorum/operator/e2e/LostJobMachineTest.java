@@ -43,7 +43,7 @@ class LostJobMachineTest {
   }
 
   private String backupsGoOn(Machine machines, S3Server s3) {
-    s3.proxy().stall("PUT \\S+\\.ndjson\\.gz\\S*");
+    s3.stall("PUT \\S+\\.ndjson\\.gz\\S*");
     cluster.change("{'backup': {'suspend': false}}");
     long lost = loseMachineOf("backup", machines, s3);
 
@@ -64,7 +64,7 @@ class LostJobMachineTest {
   }
 
   private void restoreGoesOn(Machine machines, S3Server s3, String backup) {
-    s3.proxy().stall("GET \\S+/" + backup + "/\\S+\\.ndjson\\.gz\\S*");
+    s3.stall("GET \\S+/" + backup + "/\\S+\\.ndjson\\.gz\\S*");
     var restore = TestRestore.create(cluster, "again", backup, "keyspace: default, into: again");
     long lost = loseMachineOf("restore", machines, s3);
 
@@ -74,7 +74,7 @@ class LostJobMachineTest {
   }
 
   private long loseMachineOf(String component, Machine machines, S3Server s3) {
-    s3.proxy().awaitStall();
+    s3.awaitStall();
     machines.loseNode(
         cluster
             .kubectl(
@@ -85,7 +85,7 @@ class LostJobMachineTest {
                 "-o",
                 "jsonpath={.items[0].spec.nodeName}")
             .strip());
-    s3.proxy().passAll();
+    s3.passAll();
     return System.nanoTime();
   }
 

@@ -129,9 +129,9 @@ class RestoreDrillTest {
 
   private void replaceWithAKill(String ids) {
     // The first keyspace is read only once, into a keyspace that exists by then.
-    s3.proxy().stall("GET \\S+/carts/\\S+\\.ndjson\\.gz\\S*");
+    s3.stall("GET \\S+/carts/\\S+\\.ndjson\\.gz\\S*");
     var restore = TestRestore.create(cluster, "undo", backup, ids);
-    s3.proxy().awaitStall();
+    s3.awaitStall();
     cluster.kubectl(
         "delete",
         "pod",
@@ -139,7 +139,7 @@ class RestoreDrillTest {
         "job-name=" + restore.status().jobName(),
         "--grace-period=0",
         "--force");
-    s3.proxy().passAll();
+    s3.passAll();
     restore.await("Completed", "Restored");
     assertEquals(backedUp, contents());
     awaitManaged();

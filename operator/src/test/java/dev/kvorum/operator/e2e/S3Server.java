@@ -2,6 +2,7 @@ package dev.kvorum.operator.e2e;
 
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import dev.kvorum.operator.FlakyConnection;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
@@ -23,7 +25,9 @@ final class S3Server implements AutoCloseable {
 
   private final Path bucket;
   private final Process process;
-  private final StallingProxy proxy;
+  private final FlakyConnection proxy;
+  private final String url;
+  private volatile boolean hasStalled;
 
   /** Skips the test without {@code minio}, or without an address that pods reach. */
   S3Server(RunSettings settings, Path scratch) throws IOException {
@@ -31,20 +35,44 @@ final class S3Server implements AutoCloseable {
     bucket = Files.createDirectories(scratch.resolve("data/backups"));
     InetSocketAddress address = freeAddress();
     process = start(address, scratch);
-    proxy = new StallingProxy(InetAddress.getByName(settings.hostAddress()), address);
+    InetAddress host = InetAddress.getByName(settings.hostAddress());
+    proxy = new FlakyConnection(host, address.getHostString(), address.getPort());
+    url = "http://%s:%d".formatted(host.getHostAddress(), proxy.port());
     Await.until("MinIO serves", Await.LONG, () -> notReady(address));
   }
 
   /** The content of the Secret of backups. */
   Map<String, String> variables() {
     return Map.of(
-        "AWS_ENDPOINT_URL", proxy.url(),
+        "AWS_ENDPOINT_URL", url,
         "AWS_ACCESS_KEY_ID", USER,
         "AWS_SECRET_ACCESS_KEY", PASSWORD);
   }
 
-  StallingProxy proxy() {
-    return proxy;
+  /**
+   * Requests whose first line begins with this pattern never reach the server. That keeps a client
+   * in one phase of its work until the test has killed it.
+   */
+  void stall(String requestLine) {
+    hasStalled = false;
+    Pattern pattern = Pattern.compile(requestLine);
+    proxy.stall(
+        request -> {
+          boolean matches = pattern.matcher(request).lookingAt();
+          if (matches) {
+            hasStalled = true;
+          }
+          return matches;
+        });
+  }
+
+  void awaitStall() {
+    Await.until(
+        "a request stalls", Await.LONG, () -> hasStalled ? Optional.empty() : Optional.of("none"));
+  }
+
+  void passAll() {
+    proxy.stall(_ -> false);
   }
 
   /** The number of objects with this file name. MinIO keeps a folder for each. */

@@ -13,7 +13,7 @@ import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import java.io.IOException;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +27,7 @@ class KeyspaceReconcilerTest {
 
   KubernetesMockServer api;
   KubernetesClient client;
-  private MockedCluster<KVKeyspaceStatus, KVKeyspace> cluster;
+  @AutoClose private MockedCluster<KVKeyspaceStatus, KVKeyspace> cluster;
 
   @BeforeEach
   void start() throws IOException {
@@ -35,11 +35,6 @@ class KeyspaceReconcilerTest {
         new MockedCluster<>(
             api, client, KVKeyspace.class, admin -> new KeyspaceReconciler(client, admin, "test"));
     cluster.ask("PUT", ORDERS, "{}");
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.kvorum.operator.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.kvorum.operator.FlakyConnection;
 import dev.kvorum.operator.Time;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.kvorum.operator.live;
 
+import dev.kvorum.operator.FlakyConnection;
 import dev.kvorum.operator.K3sContainers;
 import dev.kvorum.operator.OperatorSetup;
 import dev.kvorum.operator.api.KVKeyspace;
@@ -19,6 +20,7 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -181,7 +183,8 @@ final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResol
 
     FlakyConnection wire() throws IOException {
       URI server = URI.create(access.getMasterUrl());
-      return new FlakyConnection(server.getHost(), server.getPort());
+      return new FlakyConnection(
+          InetAddress.getLoopbackAddress(), server.getHost(), server.getPort());
     }
 
     /** Creates a namespace in which the operator has its rights, and returns the name. */

@@ -1,5 +1,6 @@
 package dev.kvorum.operator.live;
 
+import dev.kvorum.operator.FlakyConnection;
 import dev.kvorum.operator.OperatorSetup;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.reconcile.OperatorMetrics;

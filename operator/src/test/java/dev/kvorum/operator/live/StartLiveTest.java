@@ -3,6 +3,7 @@ package dev.kvorum.operator.live;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.operator.FlakyConnection;
 import dev.kvorum.operator.OperatorSetup;
 import dev.kvorum.operator.OperatorStart;
 import dev.kvorum.operator.Time;

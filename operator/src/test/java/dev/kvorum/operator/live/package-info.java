@@ -6,7 +6,7 @@
  * dev.kvorum.operator.live.K3s}), whose image {@link dev.kvorum.operator.K3sContainers} chooses.
  * Without a container engine these tests are skipped with that reason. The operator runs in the
  * tests' JVM with the configuration of {@code Main}, through a proxy that can fail ({@link
- * dev.kvorum.operator.live.FlakyConnection}).
+ * dev.kvorum.operator.FlakyConnection}).
  *
  * <p>No node runs here: {@link dev.kvorum.operator.live.FakeKubelet} reports the pods of the
  * StatefulSet controller as running, and {@link dev.kvorum.operator.live.FakeNodes} answers on

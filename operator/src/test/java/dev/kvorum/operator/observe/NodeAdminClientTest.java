@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.operator.FakeAdminPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,35 +58,23 @@ class NodeAdminClientTest {
       """)
   void answerThatIsNotFromANodeIsNeitherTakenNorQuoted(int status, String body, String shown)
       throws IOException {
-    HttpServer node =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    node.createContext(
-        "/",
-        exchange -> {
-          try (exchange) {
-            if (status == 308) {
-              exchange.getResponseHeaders().add("Location", "/login");
-            }
-            exchange.sendResponseHeaders(status, 0);
-            exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+    FakeAdminPort.Handler stranger =
+        request -> {
+          if (status == 308) {
+            request.getResponseHeaders().add("Location", "/login");
           }
-        });
-    node.start();
-    try {
-      String address = "127.0.0.1:" + node.getAddress().getPort();
+          return new FakeAdminPort.Answer(status, body);
+        };
+    try (var node = new FakeAdminPort("/", stranger)) {
       IOException failure =
           assertThrows(
               IOException.class,
-              () ->
-                  new NodeAdminClient()
-                      .send(AdminEndpoint.plain(address), AdminRoutes.PERMIT_STOP.of("7")));
+              () -> new NodeAdminClient().send(node.endpoint(), AdminRoutes.PERMIT_STOP.of("7")));
       assertEquals(
           "the answer of %s to POST /admin/nodes/7/permit is not from a node (%s), so the outcome is unknown: check for a proxy or service mesh before the admin port"
-              .formatted(address, shown),
+              .formatted(node.address(), shown),
           failure.getMessage());
       assertNull(failure.getCause());
-    } finally {
-      node.stop(0);
     }
   }
 }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.ClusterInfo;
+import dev.kvorum.operator.FakeAdminPort;
 import dev.kvorum.operator.Samples;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.observe.NodeAdminClient;
@@ -20,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +34,7 @@ class ClusterTopologyTest {
 
   KubernetesClient client;
   KubernetesMockServer server;
-  private FakeAdminPort node;
+  @AutoClose private FakeAdminPort node;
   private ClusterTopology topology;
   private final AtomicLong now = new AtomicLong();
   private final List<String> sent = new CopyOnWriteArrayList<>();
@@ -56,11 +57,6 @@ class ClusterTopologyTest {
     client.resource(Samples.machine("m1", "a")).create();
     client.resource(Samples.machine("m2", "")).create();
     topology = new ClusterTopology(new MachineZones(client, now::get), new NodeAdminClient());
-  }
-
-  @AfterEach
-  void stop() {
-    node.stop();
   }
 
   @Test

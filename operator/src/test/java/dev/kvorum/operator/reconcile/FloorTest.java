@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.operator.FakeAdminPort;
 import dev.kvorum.operator.ManualPage;
 import dev.kvorum.operator.Samples;
 import dev.kvorum.operator.api.KVCluster;
@@ -57,7 +58,7 @@ class FloorTest {
 
   @AfterEach
   void stopNode() {
-    Optional.ofNullable(node).ifPresent(FakeAdminPort::stop);
+    Optional.ofNullable(node).ifPresent(FakeAdminPort::close);
   }
 
   @Test

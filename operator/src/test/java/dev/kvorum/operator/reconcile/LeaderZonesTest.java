@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.admin.ClusterInfo;
+import dev.kvorum.operator.FakeAdminPort;
 import dev.kvorum.operator.Samples;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.plan.Reason;
@@ -19,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,7 @@ class LeaderZonesTest {
 
   KubernetesClient client;
   KubernetesMockServer server;
-  private FakeAdminPort node;
+  @AutoClose private FakeAdminPort node;
   private final List<String> sent = new CopyOnWriteArrayList<>();
   private int nodeAnswers = 200;
 
@@ -47,11 +48,6 @@ class LeaderZonesTest {
             });
     Map.of("m1", "east", "m2", "west", "m3", "east")
         .forEach((name, zone) -> client.resource(Samples.machine(name, zone)).create());
-  }
-
-  @AfterEach
-  void stopNode() {
-    node.stop();
   }
 
   @Test

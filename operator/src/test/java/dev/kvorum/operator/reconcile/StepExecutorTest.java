@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kvorum.operator.FakeAdminPort;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.NodeStatefulSet;
 import dev.kvorum.operator.observe.ExpansionRefusals;
@@ -39,7 +40,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -58,7 +59,7 @@ class StepExecutorTest {
   KubernetesMockServer api;
   KubernetesClient client;
   private Optional<StatefulSet> set = Optional.empty();
-  private FakeAdminPort node;
+  @AutoClose private FakeAdminPort node;
   private final List<String> asked = new CopyOnWriteArrayList<>();
   private int nodeAnswers = 200;
   private final ExpansionRefusals refusals = new ExpansionRefusals(System::nanoTime);
@@ -78,11 +79,6 @@ class StepExecutorTest {
             });
     // The client reads an object before it patches it.
     api.expect().get().withPath(RECORD).andReturn(200, record()).always();
-  }
-
-  @AfterEach
-  void stopNode() {
-    node.stop();
   }
 
   @Test
@@ -208,7 +204,7 @@ class StepExecutorTest {
 
   @Test
   void nodeThatIsNotThereIsAFailureWithItsReason() throws Exception {
-    node.stop();
+    node.close();
     StepOutcome stepOutcome = execute(new Step.Reshard(8, "four"));
     assertEquals(StepOutcome.Phase.FAILED, stepOutcome.phase());
     assertEquals("ReshardFailed", stepOutcome.reason());

@@ -16,7 +16,7 @@ import io.fabric8.kubernetes.client.server.mock.EnableKubernetesMockClient;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import java.io.IOException;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +30,7 @@ class UserReconcilerTest {
 
   KubernetesMockServer api;
   KubernetesClient client;
-  private MockedCluster<KVUserStatus, KVUser> cluster;
+  @AutoClose private MockedCluster<KVUserStatus, KVUser> cluster;
 
   @BeforeEach
   void start() throws IOException {
@@ -44,11 +44,6 @@ class UserReconcilerTest {
         .withPath("/api/v1/namespaces/shop/secrets?dryRun=All")
         .andReturn(201, new Secret())
         .always();
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
   }
 
   @Test

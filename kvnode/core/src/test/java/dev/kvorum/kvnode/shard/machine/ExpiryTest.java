@@ -27,7 +27,6 @@ import dev.kvorum.kvnode.shard.machine.query.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.read.EngineReader;
 import dev.kvorum.kvnode.shard.machine.read.SingleShardPage;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.nio.file.Path;
@@ -197,10 +196,7 @@ class ExpiryTest {
   }
 
   private Outcome.OfRead read(String key) {
-    var reader = new EngineReader(machine, machine::stampMillis);
-    return ((ShardRead.Answered)
-            reader.find(bytes(key), EngineReader.ALL_LOCKS, OptionalLong::empty))
-        .outcome();
+    return ScriptedLog.answer(new EngineReader(machine, machine::stampMillis), key);
   }
 
   private Optional<Long> ttlOf(String key) {

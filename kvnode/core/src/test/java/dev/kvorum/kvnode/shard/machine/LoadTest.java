@@ -14,7 +14,6 @@ import dev.kvorum.kvnode.shard.machine.format.StoredValue;
 import dev.kvorum.kvnode.shard.machine.read.EngineReader;
 import dev.kvorum.kvnode.shard.machine.read.ShardView;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.util.List;
 import java.util.Optional;
@@ -97,10 +96,7 @@ class LoadTest {
   }
 
   private Outcome read(String key) {
-    ShardRead read =
-        new EngineReader(machine, log::nowMillis)
-            .find(ScriptedLog.bytes(key), EngineReader.ALL_LOCKS, OptionalLong::empty);
-    return assertInstanceOf(ShardRead.Answered.class, read).outcome();
+    return ScriptedLog.answer(new EngineReader(machine, log::nowMillis), key);
   }
 
   private List<String> rows(long wallAheadMillis) {

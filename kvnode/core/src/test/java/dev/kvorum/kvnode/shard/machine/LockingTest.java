@@ -53,7 +53,6 @@ import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardChanges;
-import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
@@ -374,9 +373,7 @@ class LockingTest {
   }
 
   private Outcome read(String key) {
-    return ((ShardRead.Answered)
-            reader().find(bytes(key), EngineReader.ALL_LOCKS, OptionalLong::empty))
-        .outcome();
+    return ScriptedLog.answer(reader(), key);
   }
 
   private String text(String key) {

@@ -20,7 +20,9 @@ import dev.kvorum.kvnode.shard.machine.entry.StepCodec;
 import dev.kvorum.kvnode.shard.machine.entry.TimeCommand;
 import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import dev.kvorum.kvnode.shard.machine.format.EngineKeys;
+import dev.kvorum.kvnode.shard.machine.read.EngineReader;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -221,6 +223,12 @@ public final class ScriptedLog {
 
   List<Entry> entries() {
     return entries;
+  }
+
+  /** Reads a key that the shard owns. */
+  static Outcome.OfRead answer(EngineReader reader, String key) {
+    ShardRead read = reader.find(bytes(key), EngineReader.ALL_LOCKS, OptionalLong::empty);
+    return ((ShardRead.Answered) read).outcome();
   }
 
   /** The outcomes of entries whose keys all belong to this shard. */

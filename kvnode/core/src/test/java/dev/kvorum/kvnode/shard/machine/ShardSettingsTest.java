@@ -34,11 +34,7 @@ class ShardSettingsTest {
   private final ScriptedLog log = new ScriptedLog(machine);
 
   private Outcome read(String key) {
-    return assertInstanceOf(
-            ShardRead.Answered.class,
-            new EngineReader(machine, log::nowMillis)
-                .find(bytes(key), EngineReader.ALL_LOCKS, OptionalLong::empty))
-        .outcome();
+    return ScriptedLog.answer(new EngineReader(machine, log::nowMillis), key);
   }
 
   private void configure(long epoch, ShardSettings settings) {
@@ -68,10 +64,7 @@ class ShardSettingsTest {
     Outcome read(String key) {
       var opened = new KeyValueMachine(engine, new NoLineage(), Optional.empty());
       assertEquals(EXPIRING, opened.shardState().orElseThrow().settings());
-      return ((ShardRead.Answered)
-              new EngineReader(opened, () -> 0)
-                  .find(bytes(key), EngineReader.ALL_LOCKS, OptionalLong::empty))
-          .outcome();
+      return ScriptedLog.answer(new EngineReader(opened, () -> 0), key);
     }
   }
 

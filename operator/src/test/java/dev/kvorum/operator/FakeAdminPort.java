@@ -1,4 +1,4 @@
-package dev.kvorum.operator.reconcile;
+package dev.kvorum.operator;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -10,18 +10,18 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /** A node's admin port on loopback, whose answers a test decides. */
-final class FakeAdminPort {
+public final class FakeAdminPort implements AutoCloseable {
 
-  record Answer(int status, String body) {}
+  public record Answer(int status, String body) {}
 
-  interface Handler {
+  public interface Handler {
     Answer answer(HttpExchange request) throws IOException;
   }
 
   private final HttpServer server;
 
   /** Starts to answer requests below this path. */
-  FakeAdminPort(String path, Handler handler) throws IOException {
+  public FakeAdminPort(String path, Handler handler) throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         path,
@@ -36,11 +36,16 @@ final class FakeAdminPort {
     server.start();
   }
 
-  AdminEndpoint endpoint() {
-    return AdminEndpoint.plain("127.0.0.1:" + server.getAddress().getPort());
+  public AdminEndpoint endpoint() {
+    return AdminEndpoint.plain(address());
   }
 
-  void stop() {
+  public String address() {
+    return "127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  @Override
+  public void close() {
     server.stop(0);
   }
 }

@@ -1,4 +1,6 @@
-package dev.kvorum.operator.live;
+package dev.kvorum.operator;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,9 +10,10 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /** A TCP proxy that fails like a network. It passes bytes on without parsing them. */
-final class FlakyConnection implements AutoCloseable {
+public final class FlakyConnection implements AutoCloseable {
 
   private static final int CHUNK_BYTES = 16 * 1024;
 
@@ -19,6 +22,7 @@ final class FlakyConnection implements AutoCloseable {
   private final ServerSocket door;
   private final Set<Line> lines = ConcurrentHashMap.newKeySet();
   private volatile boolean cut;
+  private volatile Predicate<String> isStalled = _ -> false;
 
   /** Guarded by {@link #pause} where threads wait for its end. */
   private volatile boolean silent;
@@ -39,30 +43,30 @@ final class FlakyConnection implements AutoCloseable {
     }
   }
 
-  FlakyConnection(String host, int port) throws IOException {
+  public FlakyConnection(InetAddress own, String host, int port) throws IOException {
     this.host = host;
     this.port = port;
-    this.door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    this.door = new ServerSocket(0, 50, own);
     Thread.ofVirtual().name("wire").start(this::accept);
   }
 
-  int port() {
+  public int port() {
     return door.getLocalPort();
   }
 
   /** Closes all connections, and new ones at once, as if the server had stopped. */
-  void cut() {
+  public void cut() {
     cut = true;
     lines.forEach(Line::close);
   }
 
   /** Keeps all connections open without passing on any bytes, as if the server hung. */
-  void hush() {
+  public void hush() {
     silent = true;
   }
 
   /** Ends {@link #cut} and {@link #hush}; bytes that were held back arrive. */
-  void mend() {
+  public void mend() {
     cut = false;
     synchronized (pause) {
       silent = false;
@@ -74,8 +78,13 @@ final class FlakyConnection implements AutoCloseable {
    * Drops all bytes on connections that are open now, for ever and without closing them, like a NAT
    * that has lost its state. New connections work.
    */
-  void forget() {
+  public void forget() {
     lines.forEach(line -> line.deaf()[0] = true);
+  }
+
+  /** Drops all bytes of a connection from the first piece of a request that passes this test. */
+  public void stall(Predicate<String> isStalled) {
+    this.isStalled = isStalled;
   }
 
   private void accept() {
@@ -104,6 +113,9 @@ final class FlakyConnection implements AutoCloseable {
       OutputStream out = to.getOutputStream();
       for (int length = in.read(chunk); length >= 0; length = in.read(chunk)) {
         awaitSound();
+        if (from.equals(line.near()) && isStalled.test(new String(chunk, 0, length, ISO_8859_1))) {
+          line.deaf()[0] = true;
+        }
         if (!line.deaf()[0]) {
           out.write(chunk, 0, length);
         }

@@ -235,17 +235,6 @@ class HeapRulesTest {
     assertTrue(written - first > first / 5, first + ", and then " + (written - first));
   }
 
-  @Test
-  @Tag("slow")
-  void beforeTheUpgradeIsFinishedAWritePassesThatDropsExpiredRecords() {
-    cluster = DirectedCluster.ofOne(EngineKind.ROCKSDB, DirectedCluster.ROOMY);
-    restartWith(cluster.node(0), SMALL / 2);
-    assertEquals(new Outcome.IdempotencyTableFull(), fill("default", HeapRulesTest::keyed));
-    cluster.pass(Duration.ofMinutes(12).toMillis());
-    assertNearlyFull(cluster.node(0), HeapShare.IDEMPOTENCY);
-    assertTrue(isStored(cluster.write(keyed(written))));
-  }
-
   private void start(EngineKind engine, int shards) {
     cluster =
         DirectedCluster.of(

@@ -28,9 +28,4 @@ public interface Footprint {
   default long copiedIdempotencyBytes(byte[] shardCommand) {
     return 0;
   }
-
-  /** Whether a write with a request id and this stamp would drop old records. */
-  default boolean hasExpiredRecords(long stampMillis) {
-    return false;
-  }
 }

@@ -45,11 +45,6 @@ record KeyValueFootprint(RequestTables tables, TransactionTables transactions)
         : 0;
   }
 
-  @Override
-  public boolean hasExpiredRecords(long stampMillis) {
-    return tables.nextExpiryMillis() <= stampMillis;
-  }
-
   /** Whether the command would be answered from a record alone. */
   private boolean isRepeat(byte[] command) {
     return switch (CommandCodec.requestIdOf(command).orElse(null)) {

@@ -138,7 +138,7 @@ final class Proposals implements StateMachine.Applied {
     Optional<Outcome.Refusal> refusal;
     try {
       cost = admission.cost(write);
-      refusal = admission.refusal(write, cost, this::stamp);
+      refusal = admission.refusal(write, cost);
     } catch (EngineException e) {
       e.throwUnlessDamage(); // which the engine has reported, so this replica hands over
       write.end(new WriteResult.NotLeader(OptionalLong.empty()));

@@ -12,7 +12,6 @@ import dev.kvorum.kvnode.shard.replica.context.NodePressure;
 import dev.kvorum.kvnode.shard.replica.context.ReplicaOptions;
 import dev.kvorum.kvnode.shard.replica.context.ReplicatedShare;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
 /**
  * Counts the heap of one replica, and refuses writes for which the shard's nodes have no room. It
@@ -56,26 +55,16 @@ final class WriteAdmission {
             footprint.addedIdempotencyBytes(write.command()));
   }
 
-  /**
-   * @param stampMillis that an entry would get now
-   */
-  Optional<Outcome.Refusal> refusal(PendingWrite write, Cost cost, LongSupplier stampMillis) {
+  Optional<Outcome.Refusal> refusal(PendingWrite write, Cost cost) {
     if (write.diskSpace() == PendingWrite.DiskSpace.USED
         && pressure.needsFullDisk(shard)
         && hasFollowers()) {
       return Optional.of(new Outcome.DiskFull());
     }
     Optional<Outcome.Refusal> refusal = check(rows, cost.rowBytes(), new Outcome.MemoryFull());
-    return refusal.isPresent() || cost.recordBytes() == 0 || freesRecords(write, stampMillis)
+    return refusal.isPresent() || cost.recordBytes() == 0
         ? refusal
         : check(records, cost.recordBytes(), new Outcome.IdempotencyTableFull());
-  }
-
-  /** A write with an idempotency key drops the expired records, and so makes its own room. */
-  private boolean freesRecords(PendingWrite write, LongSupplier stampMillis) {
-    return !write.isOfShard()
-        && !records.hasReservations()
-        && footprint.hasExpiredRecords(stampMillis.getAsLong());
   }
 
   private Optional<Outcome.Refusal> check(

@@ -14,8 +14,6 @@ import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.world.DiskImage;
 import dev.kvorum.kvnode.sim.world.SimNode;
-import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -294,7 +292,9 @@ class IdentityRulesTest {
     cluster.isolate(node);
     SimNode other = cluster.others(node).getFirst();
     node.peerPort().refusedAt(other, new PeerRefusal(PeerRefusal.Reason.OLD_BOOT, "a copy"));
-    cluster.until("its disk knows that it is suspended", () -> node.disk().list("").stream().anyMatch(name -> name.startsWith("suspended-")));
+    cluster.until(
+        "its disk knows that it is suspended",
+        () -> node.disk().list("").stream().anyMatch(name -> name.startsWith("suspended-")));
     cluster.kill(node);
     cluster.rejoin(node);
   }

@@ -260,10 +260,6 @@ public final class ReplicatedShare {
       }
     }
 
-    public boolean hasReservations() {
-      return reservedBytes > 0;
-    }
-
     /** Counts what the replica holds, and ends the reservations up to an index. */
     public void update(long heldBytes, long index) {
       while (!reservations.isEmpty() && reservations.getFirst().index() <= index) {

@@ -157,6 +157,13 @@ public final class FeatureLevelUpgrade implements ClusterControl.FeatureLevels {
   }
 
   private Optional<RequestRefusal> refusal(ClusterState state, int level) {
+    if (state.level() < FeatureLevel.OLDEST) {
+      return Optional.of(
+          new RequestRefusal(
+              RequestRefusal.Kind.CONFLICT,
+              "the cluster has to rise to level %d first: 'kv status' says what it waits for"
+                  .formatted(FeatureLevel.OLDEST)));
+    }
     return alive(state).flatMap(member -> obstacle(member, level).stream()).findFirst();
   }
 

@@ -131,7 +131,13 @@ public record Scenario(
 
   /** A cluster without faults that a test controls. */
   public static Scenario calm(Shape shape, ReplicaContext.Limits limits, WalOptions wal) {
-    var streams = new RandomStreams(Kind.STEADY, 1);
+    return calm(Kind.STEADY, shape, limits, wal);
+  }
+
+  /** The kind decides whether its clocks drift: see {@link #skipsTime}. */
+  public static Scenario calm(
+      Kind kind, Shape shape, ReplicaContext.Limits limits, WalOptions wal) {
+    var streams = new RandomStreams(kind, 1);
     return new Scenario(
         streams, Set.of(), shape, 0, 0, 0, limits, wal, Set.of(), 0, SimFaults.Honesty.HONEST);
   }

@@ -54,8 +54,7 @@ public final class Upgrade extends AdminCommand implements Runnable {
   static String summary(UpgradeInfo upgrade) {
     int level = upgrade.level();
     int known = upgrade.newestLevel();
-    int newest =
-        upgrade.nodes().stream().mapToInt(node -> node.level().orElse(0)).reduce(known, Math::max);
+    int newest = newestLevel(upgrade);
     if (level >= newest) {
       return "The upgrade is finished: the cluster uses feature level %d.".formatted(level);
     }
@@ -65,6 +64,12 @@ public final class Upgrade extends AdminCommand implements Runnable {
             : next(upgrade);
     return "The cluster uses feature level %d, and %d is the newest.\n%s"
         .formatted(level, newest, next);
+  }
+
+  static int newestLevel(UpgradeInfo upgrade) {
+    return upgrade.nodes().stream()
+        .mapToInt(node -> node.level().orElse(0))
+        .reduce(upgrade.newestLevel(), Math::max);
   }
 
   private static String next(UpgradeInfo upgrade) {

@@ -3,6 +3,8 @@ package dev.kvorum.kvnode.cli.admin;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.UpgradeInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -30,6 +32,13 @@ final class UpgradeFinish implements Runnable {
   public void run() {
     UpgradeInfo upgrade =
         target.client(commandEnvironment).send(AdminRoutes.FINISH_UPGRADE.of()).value();
+    // A node of the release before succeeds at once, since it knows no higher level.
+    if (upgrade.level() < Upgrade.newestLevel(upgrade)) {
+      throw new CommandFailedException(
+          ExitCode.FAILED,
+          "the upgrade can't be finished: the cluster stays at feature level " + upgrade.level(),
+          "Upgrade the nodes with a lower level first. 'kv upgrade' lists them.");
+    }
     commandEnvironment
         .out()
         .printf(

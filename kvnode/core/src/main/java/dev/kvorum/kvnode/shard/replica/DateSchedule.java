@@ -102,6 +102,20 @@ final class DateSchedule {
         : clock.agreedDate().isPresent();
   }
 
+  /**
+   * The least that the shard's time is now, by the date that its present leader has logged. Empty
+   * while that isn't known.
+   */
+  OptionalLong leastStampMillis() {
+    TimeState time = machine.time();
+    return time.isDatedIn(core.term())
+            && core.applied() == core.commit()
+            && clock.agreedDate().isPresent()
+        ? OptionalLong.of(
+            clock.wallMillis() - time.date().orElseThrow().aheadMillis() - DRIFT_MILLIS_MAX)
+        : OptionalLong.empty();
+  }
+
   private long expectedDateMillis(long stampMillis) {
     return Math.abs(stampMillis) + machine.time().date().orElseThrow().aheadMillis();
   }

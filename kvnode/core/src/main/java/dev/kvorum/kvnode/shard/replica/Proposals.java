@@ -245,6 +245,11 @@ final class Proposals implements StateMachine.Applied {
     return dateSchedule.isPresent() && dateSchedule.get().mayHaveOverdueKeys();
   }
 
+  /** See {@link DateSchedule#leastStampMillis}. */
+  OptionalLong leastStampMillis() {
+    return dateSchedule.map(DateSchedule::leastStampMillis).orElseGet(OptionalLong::empty);
+  }
+
   /** See {@link DateSchedule#delaysReads}. */
   boolean delaysReads() {
     return dateSchedule.isPresent() && dateSchedule.get().delaysReads();

@@ -22,6 +22,7 @@ final class PublishedState {
   private volatile int pending;
   private volatile StampTime stampTime = new StampTime(0, 0);
   private long appliedStampMillis;
+  private boolean mayBeLate;
 
   /** The shard's time at a given time of this node. */
   private record StampTime(long stampMillis, long atNanos) {}
@@ -116,6 +117,20 @@ final class PublishedState {
   void appliedStamp(long stampMillis, long nowNanos) {
     if (stampMillis > appliedStampMillis) {
       appliedStampMillis = stampMillis;
+      stamp(stampMillis, nowNanos);
+      mayBeLate = true;
+    }
+  }
+
+  /** Whether the last stamp may have been applied long after it was given, as after a restart. */
+  boolean mayBeLate() {
+    return mayBeLate;
+  }
+
+  /** The shard's time is at least this. */
+  void stampAtLeast(long stampMillis, long nowNanos) {
+    mayBeLate = false;
+    if (stampMillis > stampMillis(nowNanos)) {
       stamp(stampMillis, nowNanos);
     }
   }

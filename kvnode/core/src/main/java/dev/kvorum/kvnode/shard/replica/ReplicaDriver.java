@@ -534,6 +534,8 @@ final class ReplicaDriver {
     lockQueue.expire(now);
     if (core.leads()) {
       published.stamp(Math.abs(proposals.stamp()), now);
+    } else if (published.mayBeLate()) { // otherwise reads here tell too long a rest of each life
+      proposals.leastStampMillis().ifPresent(least -> published.stampAtLeast(least, now));
     }
     reads.expire(now);
     applier.tick();

@@ -57,6 +57,31 @@ class ShardTimeRulesTest {
   }
 
   @Test
+  void aRestartedFollowerOfAnIdleShardTellsTheTrueRestOfALife() {
+    cluster.close();
+    // Clocks that drift would make the leader log the date every few seconds.
+    var shape = new Scenario.Shape(3, 1, 3, EngineKind.MEMORY);
+    cluster =
+        new DirectedCluster(
+            Scenario.calm(Scenario.Kind.AGED, shape, DirectedCluster.ROOMY, DirectedCluster.WAL));
+    cluster.pass(1_500);
+    byte[] key = put(cluster.shard(), OptionalLong.of(HOUR_MILLIS));
+    cluster.pass(300_000);
+    SimNode follower = cluster.others(cluster.leader()).getFirst();
+    cluster.kill(follower);
+    cluster.boot(follower);
+    cluster.pass(5_000);
+
+    Outcome.OfRead read =
+        cluster.ask(
+            follower,
+            (store, deadline) -> store.read("default", key, Consistency.LINEARIZABLE, deadline));
+
+    long leftMillis = assertInstanceOf(Outcome.Found.class, read).ttlMillis().orElseThrow();
+    assertEquals(HOUR_MILLIS - 305_000, leftMillis, 2_000);
+  }
+
+  @Test
   void ruleA9_aReceiverKeepsItsTimeForAKeyThatComesAfterTheMergeHasBegun() {
     putAnHourAhead(donor);
     put(receiver, OptionalLong.empty());

@@ -89,7 +89,7 @@ public final class HealthService implements Service {
   }
 
   private HttpResponse notYet(NodeStatus status) {
-    return notReady("The node's phase is " + Labels.phase(status.phase()) + ". " + status.detail());
+    return notReady("The node's phase is " + Labels.phase(status.phase()) + ": " + status.detail());
   }
 
   private HttpResponse notReady(String why) {

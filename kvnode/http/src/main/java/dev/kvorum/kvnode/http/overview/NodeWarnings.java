@@ -36,6 +36,11 @@ record NodeWarnings(Overview overview, Runbook runbook) {
                         node.status().stream().flatMap(status -> of(node, status)))));
   }
 
+  Stream<Warning> notReady() {
+    return overview.nodes().stream()
+        .flatMap(node -> node.status().flatMap(status -> notReady(node, status)).stream());
+  }
+
   private Stream<Warning> of(OverviewNode node, NodeOverview.Status status) {
     return Stream.of(
             notReady(node, status).stream(),

@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.control.ObservedCluster;
 import dev.kvorum.kvnode.http.metrics.LoadSample;
 import dev.kvorum.kvnode.http.overview.Warning.Severity;
 import dev.kvorum.kvnode.http.overview.Warning.Step;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.shards.ShardPhase;
 import dev.kvorum.kvnode.meta.status.ComparisonSummary;
 import java.util.Comparator;
@@ -22,6 +23,10 @@ record Warnings(Overview overview, Runbook runbook, ComparisonSummary comparison
 
   /** The worst first. */
   List<Warning> all() {
+    // These nodes have opened no replica, so all else would look like the loss of a quorum.
+    if (overview.state().level() < FeatureLevel.OLDEST) {
+      return new NodeWarnings(overview, runbook).notReady().toList();
+    }
     return Stream.of(
             new DiskCopyWarnings(overview).all(),
             new SicknessWarnings(overview, runbook).all(),

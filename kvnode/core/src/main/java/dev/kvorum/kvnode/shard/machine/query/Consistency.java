@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** How fresh the answer to a read must be. */
+@SuppressWarnings("ClassInitializationDeadlock") // only this interface creates a Linearizable
 public sealed interface Consistency {
 
   /**

@@ -89,6 +89,7 @@ public final class Kv extends VerbGroup {
       usageHelp = true,
       scope = ScopeType.INHERIT,
       description = "Show this text.")
+  @SuppressWarnings("UnusedVariable") // picocli needs a field for the option
   private boolean helpAsked;
 
   @Option(

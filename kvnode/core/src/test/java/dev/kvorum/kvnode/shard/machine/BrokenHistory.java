@@ -8,15 +8,15 @@ import java.util.NavigableMap;
 import java.util.Optional;
 
 /** Wrong code for the mutants of increments. */
-final class BrokenHistory {
+public final class BrokenHistory {
   private BrokenHistory() {}
 
-  static BackupRow deletionIfAbsent(byte[] key, Optional<byte[]> stored) {
+  public static BackupRow deletionIfAbsent(byte[] key, Optional<byte[]> stored) {
     return stored.isEmpty() ? BackupRow.deletion(key) : null;
   }
 
   /** Gives all hashes the furthest position of any. */
-  static List<HistoryPart> partsOfShard(
+  public static List<HistoryPart> partsOfShard(
       NavigableMap<Long, Watermark> watermarks, List<WatchPosition> positions, HashRange own) {
     long version =
         positions.stream()

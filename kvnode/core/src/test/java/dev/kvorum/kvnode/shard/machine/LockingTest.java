@@ -61,6 +61,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -289,6 +290,22 @@ class LockingTest {
     log.passMillis(1_000).expire(10);
     assertEquals(List.of(KeyChange.Type.EXPIRE), changes());
     assertEquals(StoredValue.NEVER, machine.removals().nextExpiryMillis());
+  }
+
+  @Test
+  void ruleT11_aCutHasTheWritesOfTheLocksThatItsDecisionsCommit() {
+    Prepare committed = prepare(1, put("committed", "1"));
+    long ticket = ((Outcome.Prepared) log.apply(committed)).ticket();
+    log.apply(prepare(2, put("open", "2")));
+    var commit = new Tickets(new int[] {committed.hash()}, new long[] {ticket});
+    try (ShardView view = ShardView.of(machine).orElseThrow()) {
+      view.setCommits(Map.of(committed.attempt(), commit));
+      assertEquals(
+          List.of("committed"),
+          view.read(new ShardView.Selection(HashRange.ALL, 0), new byte[0], 1000).rows().stream()
+              .map(row -> new String(row.key(), StandardCharsets.UTF_8))
+              .toList());
+    }
   }
 
   @Test

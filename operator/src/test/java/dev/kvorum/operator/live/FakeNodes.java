@@ -139,6 +139,7 @@ final class FakeNodes {
       case "GET cluster" -> new Answer(200, cluster());
       case "GET upgrade" ->
           new Answer(200, "{\"level\":%d}".formatted(OperatorVersion.OLDEST_LEVEL));
+      case "GET overview" -> new Answer(200, "{\"answeredBy\":\"1\",\"warnings\":[]}");
       case "GET restores" -> restores.answer();
       case "GET operations" -> new Answer(200, "{\"running\":[],\"ended\":[]}");
       case "PUT topology" -> topology.put(body);

@@ -38,9 +38,7 @@ public final class RestartRequest {
   }
 
   private static String restartedAt(ObjectMeta metadata) {
-    return Optional.ofNullable(metadata.getAnnotations())
-        .map(all -> all.get(RESTARTED_AT))
-        .orElse(NONE);
+    return metadata.getAnnotations().getOrDefault(RESTARTED_AT, NONE);
   }
 
   private static Optional<String> digest(ObjectMeta template) {

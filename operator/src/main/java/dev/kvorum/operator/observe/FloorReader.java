@@ -149,6 +149,6 @@ record FloorReader(
   }
 
   private static Optional<String> annotation(HasMetadata object, String name) {
-    return Optional.ofNullable(object.getMetadata().getAnnotations()).map(all -> all.get(name));
+    return Optional.ofNullable(object.getMetadata().getAnnotations().get(name));
   }
 }

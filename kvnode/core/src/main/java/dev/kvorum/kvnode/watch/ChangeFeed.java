@@ -97,13 +97,13 @@ final class ChangeFeed {
 
   /**
    * Takes the page that follows the feed's cursor, and wakes only the watches that want a key of
-   * it.
+   * it. Returns their number.
    */
-  void publish(Assignment reader, ChangesResult.Page page) {
+  int publish(Assignment reader, ChangesResult.Page page) {
     Set<Subscription> receivers = new LinkedHashSet<>();
     synchronized (this) {
       if (!isCurrent(reader)) {
-        return;
+        return 0;
       }
       List<KeyChange> wanted = new ArrayList<>();
       for (KeyChange change : page.changes()) {
@@ -120,6 +120,7 @@ final class ChangeFeed {
       head = new Subscription.Next.UpToDate(after, Optional.empty());
     }
     receivers.forEach(Subscription::wake);
+    return receivers.size();
   }
 
   private void deliver(

@@ -18,7 +18,7 @@ import java.util.Set;
  * Keeps one thread for each shard of a keyspace, which reads its changes into a {@link ChangeFeed}.
  */
 final class ShardReaders {
-  /** Between two requests: a page may have the changes of many writes. */
+  /** Between two requests under load: a page may have the changes of many writes. */
   private static final long PAUSE_NANOS = Duration.ofMillis(25).toNanos();
 
   /** The same for all changes, which have few consumers, and of which a pause saves none. */
@@ -28,6 +28,7 @@ final class ShardReaders {
   private final ChangeFeed feed;
   private final WatchMemory memory;
   private final Clock clock;
+  private final PagePace pace;
   private final Map<HashRange, Reader> readers = new LinkedHashMap<>();
 
   ShardReaders(WatchedKeyspace keyspace, ChangeFeed feed, WatchMemory memory) {
@@ -35,6 +36,10 @@ final class ShardReaders {
     this.feed = feed;
     this.memory = memory;
     clock = keyspace.context().clock();
+    pace =
+        new PagePace(
+            keyspace.changes() == WatchedChanges.ALL ? PAUSE_OF_ALL_NANOS : PAUSE_NANOS,
+            clock.nanos());
   }
 
   /**
@@ -138,11 +143,10 @@ final class ShardReaders {
     private long take(ChangesResult result) {
       if (result instanceof ChangesResult.Page page) {
         heardNanos = clock.nanos();
-        if (!keyspace.shards().isEmpty()) { // otherwise another keyspace may have answered
-          feed.publish(assignment, page);
-        }
+        // Without shards, another keyspace may have answered.
+        int receivers = keyspace.shards().isEmpty() ? 0 : feed.publish(assignment, page);
         expectsLargePage = page.rest() == ShardScan.Rest.MORE;
-        long pause = keyspace.changes() == WatchedChanges.ALL ? PAUSE_OF_ALL_NANOS : PAUSE_NANOS;
+        long pause = pace.pauseNanosAfter(page.changes().size(), receivers, heardNanos);
         return expectsLargePage ? 0 : pause;
       }
       FeedEnd.of(result, range).ifPresent(why -> feed.endIfCurrent(assignment, why));

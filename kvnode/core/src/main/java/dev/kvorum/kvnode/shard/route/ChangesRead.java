@@ -9,7 +9,8 @@ import dev.kvorum.kvnode.shard.route.RequestRetry.Attempt;
 import java.util.function.Supplier;
 
 /**
- * Asks for changes at any replica of a shard.
+ * Asks for changes at a replica of a shard. A request that waits for the next change prefers the
+ * leader, because a follower learns of a commit only with the leader's next message.
  *
  * @param withoutShard the outcome if the map has no shard for the first hash
  */
@@ -19,7 +20,10 @@ record ChangesRead(
 
   @Override
   public Attempt<ChangesResult> send(ShardDescriptor shard, int attempt, long deadlineNanos) {
-    Shard replica = replicas.selectAny(shard, attempt);
+    Shard replica =
+        request.bytesMax() == ChangesRequest.SMALL_PAGE_BYTES && attempt == 0
+            ? replicas.selectLeaderIfSound(shard)
+            : replicas.selectAny(shard, attempt);
     // One that waits for a change may take all the time; if it fails, the next request avoids it.
     long until = request.waits() ? deadlineNanos : replicas.attemptUntil(deadlineNanos, attempt);
     ShardChanges end = replica.changes(request, until);

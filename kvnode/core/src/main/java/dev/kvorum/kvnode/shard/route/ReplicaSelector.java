@@ -192,6 +192,22 @@ final class ReplicaSelector {
     return untilSilent(remote(shard, chosen));
   }
 
+  /** As {@link #selectAny}, but the leader if the replica here follows one that may serve reads. */
+  Shard selectLeaderIfSound(ShardDescriptor shard) {
+    long at =
+        follower(shard).stream()
+            .flatMapToLong(here -> node.map().nodeOf(here.leader()).stream())
+            .findAny()
+            .orElse(node.self());
+    boolean isSound =
+        at != node.self()
+            && !shard.isSuspect(at)
+            && !isSilent.test(at)
+            && !isSick(shard, at)
+            && slowReplicas.mayAsk(shard.id(), at);
+    return isSound ? untilSilent(remote(shard, at)) : selectAny(shard, 0);
+  }
+
   private boolean isSick(ShardDescriptor shard, long at) {
     NodeHealth health = node.local().health().of(at);
     return health.disk() != NodeHealth.Disk.OK

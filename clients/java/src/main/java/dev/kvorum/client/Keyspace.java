@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * The keys of one keyspace. Thread-safe.
@@ -335,10 +336,19 @@ public final class Keyspace {
   public Count count(Range range, Option... options) {
     return RowIterator.stream(
             range.requireNoLimit("count"), rest -> streamPages.count(rest, options))
-        .reduce(
-            new Count(0, 0),
-            (sum, part) ->
-                new Count(sum.keys() + part.keys(), sum.valueBytes() + part.valueBytes()));
+        .reduce(new Count(0, 0), Count::plus);
+  }
+
+  /**
+   * Counts each folder that {@link #list} shows for a range, in their order. Keys outside all
+   * folders are left out. Otherwise it is like {@link #count}.
+   */
+  public Stream<FolderCount> countFolders(Range range, String delimiter, Option... options) {
+    Stream<Optional<FolderCount>> rows =
+        RowIterator.stream(
+            range.requireNoLimit("countFolders"),
+            rest -> streamPages.countFolders(rest, delimiter, options));
+    return StreamSupport.stream(new FolderCounts(rows.iterator()), false);
   }
 
   /** Returns the calls that read a range one page at a time. */
@@ -432,11 +442,11 @@ public final class Keyspace {
   }
 
   /**
-   * Takes a lock, which only one can hold at a time. It is neither reentrant nor fair. While it is
-   * held by another or no node answers, this tries again at least once a second, unless a node's
-   * {@code Retry-After} or the user's rate limit slows it down. An interrupt ends the wait. A
-   * request that is under way goes on until its outcome is known, at most for the timeout, and a
-   * lock that it has taken is released.
+   * Takes a lock, which only one can hold at a time. It is not reentrant. Waiters get it in the
+   * order of their arrival. While no node answers, this tries again at least once a second, unless
+   * a node's {@code Retry-After} or the user's rate limit slows it down. An interrupt ends the
+   * wait. A request that is under way is repeated until its outcome is known, and a lock that it
+   * has taken is released.
    *
    * @param name the key of the lock
    * @param ttl how long the lock outlives a program that dies, from 1 s. Below 10 s an election may

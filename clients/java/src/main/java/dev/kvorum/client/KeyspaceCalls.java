@@ -6,6 +6,7 @@ import dev.kvorum.client.call.Call;
 import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.call.ClientLog;
 import dev.kvorum.client.call.ExchangeListener;
+import dev.kvorum.client.call.LineWait;
 import dev.kvorum.client.call.Repetition;
 import dev.kvorum.client.call.RetryRules;
 import dev.kvorum.client.call.Route;
@@ -34,7 +35,17 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
       long startNanos,
       long deadlineNanos,
       Map<String, String> headers,
-      RateLimitWait rateLimitWait) {
+      RateLimitWait rateLimitWait,
+      Optional<LineWait> line) {
+    Begun(
+        CallSubject subject,
+        long startNanos,
+        long deadlineNanos,
+        Map<String, String> headers,
+        RateLimitWait rateLimitWait) {
+      this(subject, startNanos, deadlineNanos, headers, rateLimitWait, Optional.empty());
+    }
+
     /** A request that begins now, with a deadline that its caller has chosen. */
     static Begun until(long deadlineNanos, Operation request, Map<String, String> headers) {
       return new Begun(
@@ -48,11 +59,22 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
     Begun withHeader(String name, String value) {
       Map<String, String> all = new LinkedHashMap<>(headers);
       all.put(name, value);
-      return new Begun(subject, startNanos, deadlineNanos, all, rateLimitWait);
+      return new Begun(subject, startNanos, deadlineNanos, all, rateLimitWait, line);
     }
 
     Begun with(RateLimitWait other) {
-      return new Begun(subject, startNanos, deadlineNanos, headers, other);
+      return new Begun(subject, startNanos, deadlineNanos, headers, other, line);
+    }
+
+    /** The wait comes on top of the timeout. */
+    Begun with(LineWait wait) {
+      return new Begun(
+          subject,
+          startNanos,
+          deadlineNanos + wait.nanos(),
+          headers,
+          rateLimitWait,
+          Optional.of(wait));
     }
 
     long timeoutNanos() {
@@ -129,6 +151,7 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
       try (Call call = transport.begin(deadlineNanos)) {
         call.tell(listener);
         call.follow(route);
+        call.waitIn(begun.line());
         if (begun.subject().key().isPresent()) {
           call.limitLockWaits();
         }

@@ -133,7 +133,7 @@ final class Lease {
 
   private void renewOnce() {
     timer.sending();
-    if (!requests.renew(token)) {
+    if (!requests.renew(token).isSuccess()) {
       isKeyGone = true;
       lose("its key was deleted or changed, or has expired");
     } else if (!isLost()) { // the time that is left to a holder who has lost it must not grow

@@ -2,6 +2,7 @@ package dev.kvorum.client;
 
 import dev.kvorum.client.KeyspaceCalls.Begun;
 import dev.kvorum.client.call.Daemons;
+import dev.kvorum.client.call.LineWait;
 import dev.kvorum.client.call.Repetition;
 import dev.kvorum.client.call.Transport;
 import java.time.Duration;
@@ -22,6 +23,8 @@ final class LockRequests implements AutoCloseable {
   private final Duration ttl;
   private final Duration timeout;
   private final ContextLoader loader;
+  private volatile Optional<LineWait> line = Optional.empty();
+  private volatile boolean isStopped;
 
   LockRequests(KeyspaceCalls shared, byte[] key, Duration ttl) {
     this.key = key.clone();
@@ -56,15 +59,22 @@ final class LockRequests implements AutoCloseable {
    * not taken.
    *
    * @param holder what others may read while it is held
+   * @param wait empty for a put that takes no place in the line
    */
-  Reply acquire(byte[] holder) {
+  Reply acquire(byte[] holder, Optional<LineWait> wait) {
+    line = wait;
+    if (isStopped) {
+      wait.ifPresent(LineWait::leave);
+    }
     return sendUninterruptibly(
-        Operation.put(key, holder, Condition.absent(), Option.ttl(ttl)), this::stopWaiting);
+        Operation.put(key, holder, Condition.absent(), Option.ttl(ttl)), wait, this::stopWaiting);
   }
 
   /** From now on, a request other than a release is repeated only to learn its outcome. */
   void stopWaiting() {
     calls.transport().setRetriesOnlyInDoubt(true);
+    isStopped = true;
+    line.ifPresent(LineWait::leave);
   }
 
   /** Returns nothing if the lock is free. It doesn't compete with the holder for a rate limit. */
@@ -77,12 +87,12 @@ final class LockRequests implements AutoCloseable {
   }
 
   /**
-   * Gives the lock its whole TTL again, and returns false if it was lost. A repeat is harmless, so
-   * a renewal needs no record, and works while the shard's tables are full.
+   * Gives the lock its whole TTL again, unless it was lost. A repeat is harmless, so a renewal
+   * needs no record, and works while the shard's tables are full.
    */
-  boolean renew(Version token) {
-    return send(Operation.touch(key, Option.ttl(ttl), Condition.is(token)), Repetition.ALWAYS)
-        .isSuccess();
+  Reply renew(Version token) {
+    Operation touch = Operation.touch(key, Option.ttl(ttl), Condition.is(token));
+    return calls.run(touch, begin(touch), Repetition.ALWAYS, Optional.empty());
   }
 
   /**
@@ -90,15 +100,18 @@ final class LockRequests implements AutoCloseable {
    */
   boolean release(Version token) {
     calls.transport().setRetriesOnlyInDoubt(false);
-    return sendUninterruptibly(Operation.delete(key, Condition.is(token)), () -> {}).isSuccess();
+    return sendUninterruptibly(
+            Operation.delete(key, Condition.is(token)), Optional.empty(), () -> {})
+        .isSuccess();
   }
 
   /**
    * Sends on another thread, as the interrupt of a virtual thread would close the socket. The
    * caller's flag stays set. If no thread can be started, this one sends.
    */
-  private Reply sendUninterruptibly(Operation write, Runnable onInterrupt) {
-    var request = new FutureTask<>(() -> send(write, Repetition.WRITER_OR_KEY));
+  private Reply sendUninterruptibly(
+      Operation write, Optional<LineWait> wait, Runnable onInterrupt) {
+    var request = new FutureTask<>(() -> send(write, wait));
     boolean isInterrupted = Thread.interrupted();
     try {
       if (isInterrupted) {
@@ -127,8 +140,10 @@ final class LockRequests implements AutoCloseable {
     }
   }
 
-  private Reply send(Operation operation, Repetition repetition) {
-    return calls.run(operation, begin(operation), repetition, Optional.empty());
+  private Reply send(Operation write, Optional<LineWait> wait) {
+    Begun begun = begin(write);
+    return calls.run(
+        write, wait.map(begun::with).orElse(begun), Repetition.WRITER_OR_KEY, Optional.empty());
   }
 
   private Begun begin(Operation operation) {

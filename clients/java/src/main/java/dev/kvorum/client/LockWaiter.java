@@ -1,6 +1,7 @@
 package dev.kvorum.client;
 
 import dev.kvorum.client.call.CallFailedException;
+import dev.kvorum.client.call.LineWait;
 import dev.kvorum.client.call.RetryRules.Step;
 import dev.kvorum.client.call.Transport;
 import dev.kvorum.client.http.Failure;
@@ -16,9 +17,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Waits until a lock is free, and takes it. Where several wait, any may be the next. */
+/** Waits in the line of a lock, and takes it. Where the cluster has no lines, it polls. */
 final class LockWaiter {
   private static final int PRECONDITION_FAILED = 412;
+
+  /**
+   * A request waits as long as its waiter has waited so far, within these limits. The lower one
+   * finds a frozen node soon, and the upper one stays below the minute after which proxies give up.
+   */
+  private static final long REQUEST_NANOS_MIN = Duration.ofSeconds(10).toNanos();
+
+  private static final long REQUEST_NANOS_MAX = Duration.ofSeconds(50).toNanos();
 
   /** Looked up once, as the name of the host may take long. */
   private static final byte[] SELF = Operation.utf8(self());
@@ -27,6 +36,8 @@ final class LockWaiter {
   private final LockRequests requests;
   private final LeaseTimer timer;
   private final PollPace pace = new PollPace();
+  private final long beginNanos = System.nanoTime();
+  private boolean hasLines = true;
 
   /** Whether a request may have taken the lock, and no node has said since who holds it. */
   private boolean isInDoubt;
@@ -69,16 +80,24 @@ final class LockWaiter {
   }
 
   private Lock await(long waitNanos, Consumer<KvorumException> onWait) {
-    long beginNanos = System.nanoTime();
+    hasLines = waitNanos > 0;
     boolean isTold = false;
     Optional<KvorumException> obstacle = Optional.empty();
     while (true) {
+      // The first request is answered at once, so that the caller learns why it has to wait.
+      long requestNanos = isTold ? requestNanos(waitNanos) : 0;
+      long sentNanos = System.nanoTime();
       if (obstacle.isEmpty()) {
         try {
-          return Lock.begin(shared, requests, take(), timer);
+          return Lock.begin(shared, requests, take(requestNanos), timer);
         } catch (KvorumException failed) {
           obstacle = Optional.of(withDoubt(failed));
         }
+      }
+      if (hasLines && (obstacle.get().is("bad-parameter") || obstacle.get().is("not-available"))) {
+        hasLines = false;
+        obstacle = Optional.empty();
+        continue;
       }
       long leftNanos = Math.max(0, waitNanos) - (System.nanoTime() - beginNanos);
       if (!mayPass(obstacle.get()) || !pace.allowsPollWithin(leftNanos)) {
@@ -88,17 +107,27 @@ final class LockWaiter {
         isTold = true;
         onWait.accept(obstacle.get());
       }
-      if (!shared.pause(pace.nextPauseNanos(leftNanos))) {
+      boolean returnsToLine = hasLines && obstacle.get().is("precondition-failed");
+      boolean hasWaitedFully = returnsToLine && System.nanoTime() - sentNanos >= requestNanos;
+      if (!hasWaitedFully && !shared.pause(pace.nextPauseNanos(leftNanos))) {
         throw stopped();
       }
-      obstacle = poll(obstacle.get());
+      obstacle = returnsToLine ? Optional.empty() : poll(obstacle.get());
     }
+  }
+
+  private long requestNanos(long waitNanos) {
+    long waitedNanos = System.nanoTime() - beginNanos;
+    long wanted = Math.min(Math.max(waitedNanos, REQUEST_NANOS_MIN), REQUEST_NANOS_MAX);
+    return Math.max(0, Math.min(wanted, waitNanos - waitedNanos));
   }
 
   /** Returns the present obstacle, or nothing if it is time to try to take the lock. */
   private Optional<KvorumException> poll(KvorumException last) {
     try {
-      return paced(requests::holder).map(holder -> obstacleWith(holder, last));
+      return paced(requests::holder)
+          .filter(holder -> !hasLines)
+          .map(holder -> obstacleWith(holder, last));
     } catch (NotDoneException failed) {
       Optional<Failure> failure = failed.lastFailure();
       if (failure.filter(PollPace::isThrottled).isPresent()) {
@@ -131,16 +160,15 @@ final class LockWaiter {
   }
 
   /** Returns the token. */
-  private Version take() {
+  private Version take(long requestNanos) {
     if (isStopped()) {
       throw stopped();
     }
     timer.sending();
-    Reply reply = paced(() -> requests.acquire(SELF));
-    if (reply.problem().isPresent()) {
-      isInDoubt = false;
-      throw held(nameOfHolder(), reply.problem().get());
-    }
+    Optional<LineWait> wait =
+        hasLines ? Optional.of(new LineWait(beginNanos, requestNanos)) : Optional.empty();
+    Reply reply = paced(() -> requests.acquire(SELF, wait));
+    throwIfHeld(reply);
     if (reply.version().isEmpty()) {
       String reason = "the answer has no ETag, which a lock needs: a proxy must keep that header";
       throw new OutcomeUnknownException(name(), new CallFailedException(reason));
@@ -152,7 +180,25 @@ final class LockWaiter {
       throw stopped();
     }
     timer.granted();
+    if (hasLines && requestNanos > 0 && timer.nanosToRenewal() <= 0) {
+      renewAfterWait(reply.version().get());
+    }
     return reply.version().get();
+  }
+
+  /** The client can't know when during its wait it has got the lock (safety rule A15). */
+  private void renewAfterWait(Version token) {
+    isInDoubt = true;
+    timer.sending();
+    throwIfHeld(requests.renew(token));
+    timer.granted();
+  }
+
+  private void throwIfHeld(Reply reply) {
+    if (reply.problem().isPresent()) {
+      isInDoubt = false;
+      throw isStopped() && hasLines ? stopped() : held(nameOfHolder(), reply.problem().get());
+    }
   }
 
   private boolean isStopped() {

@@ -63,12 +63,24 @@ public final class Pages {
 
   /** Its row is the count of as many keys as the node had time for. */
   Page<Count> count(Range range, Option... options) {
+    return read("count", range, List.of("count=true"), (row, age) -> count(row), options);
+  }
+
+  /** The last folder may have more keys on the next page. The empty row is the sum of all keys. */
+  Page<Optional<FolderCount>> countFolders(Range range, String delimiter, Option... options) {
     return read(
         "count",
         range,
-        List.of("count=true"),
-        (row, age) -> new Count(row.number("count"), row.number("bytes")),
+        List.of("count=true", "delimiter64=" + Range.base64(Operation.utf8(delimiter))),
+        (row, age) ->
+            row.hasBytes("folder")
+                ? Optional.of(new FolderCount(new ListItem.Folder(row.bytes("folder")), count(row)))
+                : Optional.empty(),
         options);
+  }
+
+  private static Count count(JsonRow row) {
+    return new Count(row.number("count"), row.number("bytes"));
   }
 
   private static String limit(Range range) {

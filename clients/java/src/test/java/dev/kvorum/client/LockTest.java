@@ -17,12 +17,14 @@ import dev.kvorum.client.lock.LeaseTimer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -80,6 +82,7 @@ class LockTest {
   @Test
   void itWaitsUntilTheKeyIsFreeAndReleasesOnlyItsOwnVersion() throws IOException {
     try (var node = new ScriptedNode(HELD, HOLDER, HOLDER, MISSING, TAKEN, FREED)) {
+      node.lacksLines = true;
       List<KvorumException> obstacles = new ArrayList<>();
       Lock lock =
           node.keyspace().lock("a", TTL, Duration.ofSeconds(Long.MAX_VALUE), obstacles::add);
@@ -91,6 +94,43 @@ class LockTest {
       assertFalse(lock.isHeld() || lock.release() || lock.lost().isDone());
       assertEquals(6, node.requests.size());
       assertTrue(node.requests.get(5).head().contains("If-Match: \"7\""));
+    }
+  }
+
+  @Test
+  void aLongWaitInLineEndsWithARenewal() throws IOException {
+    Iterator<String> answers = List.of(HELD, HOLDER, TAKEN, ScriptedNode.ok(7, "")).iterator();
+    try (var node =
+            new ScriptedNode(
+                request -> {
+                  if (request.parameter("wait").equals("10000ms")) {
+                    LockSupport.parkNanos(Duration.ofMillis(2100).toNanos());
+                  }
+                  return answers.hasNext() ? answers.next() : FREED;
+                });
+        Lock lock = node.keyspace().lock("a", Duration.ofSeconds(10), TTL)) {
+      assertEquals(List.of("1ms", "", "10000ms", ""), node.parameters("wait"));
+      assertTrue(node.requests.get(3).head().startsWith("PATCH") && lock.isHeld());
+    }
+  }
+
+  @Test
+  void anInterruptedWaiterLearnsWhetherItHasTakenTheLock() throws IOException {
+    Thread waiter = Thread.currentThread();
+    Iterator<String> answers = List.of(HELD, HOLDER, ScriptedNode.SILENCE, TAKEN, FREED).iterator();
+    try (var node =
+        new ScriptedNode(
+            request -> {
+              if (request.parameter("wait").equals("10000ms")) {
+                waiter.interrupt();
+              }
+              return answers.next();
+            })) {
+      assertThrows(NotDoneException.class, () -> node.keyspace().lock("a", TTL, TTL));
+      assertTrue(Thread.interrupted());
+      assertEquals(List.of("1ms", "", "10000ms", "1ms", ""), node.parameters("wait"));
+      assertEquals(node.parameters("writer").get(2), node.parameters("writer").get(3));
+      assertTrue(node.requests.get(4).head().startsWith("DELETE"));
     }
   }
 

@@ -48,6 +48,23 @@ class RangeCallsTest {
   }
 
   @Test
+  void aFolderThatTwoPagesShareIsCountedOnce() throws IOException {
+    String a = "{'folder':'a/','count':2,'bytes':9}";
+    String b = "{'folder':'b/','count':1,'bytes':5}";
+    try (var node =
+        new ScriptedNode(
+            lines(200, a, b, "{'count':3,'bytes':14}", "{'cursor':'c1'}"),
+            lines(200, b, "{'count':1,'bytes':5}"))) {
+      assertEquals(
+          List.of("a/ " + new Count(2, 9), "b/ " + new Count(2, 10)),
+          node.keyspace()
+              .countFolders(Range.all(), "/")
+              .map(each -> each.folder() + " " + each.count())
+              .toList());
+    }
+  }
+
+  @Test
   void aCountAddsUpItsPages() throws IOException {
     try (var node =
         new ScriptedNode(

@@ -157,6 +157,7 @@ class RateLimitTest {
   void aWaiterSendsNothingBeforeTheRetryAfterOfItsLastPoll(int status) throws IOException {
     String refusal = problem(status, status == 429 ? "rate-limited" : "busy", "Retry-After: 60");
     try (var node = new ScriptedNode(HELD, ok(6, "ann"), refusal)) {
+      node.lacksLines = true;
       Keyspace shop = node.keyspace();
       var failed =
           assertThrows(NotDoneException.class, () -> shop.lock("a", TTL, Duration.ofSeconds(30)));
@@ -169,6 +170,7 @@ class RateLimitTest {
   @Test
   void aWaiterWhoseTakeMetARateLimitNamesTheHolderThatItFindsLater() throws IOException {
     try (var node = new ScriptedNode(limited(4), ok(6, "ann"))) {
+      node.lacksLines = true;
       Keyspace shop = node.client().timeout(Duration.ofSeconds(4)).build().keyspace("shop");
       var failed =
           assertThrows(NotDoneException.class, () -> shop.lock("a", TTL, Duration.ofSeconds(8)));
@@ -189,6 +191,7 @@ class RateLimitTest {
                 problem(404, "key-not-found"),
                 ok(7, ""));
         Kvorum client = node.client().build()) {
+      node.lacksLines = true;
       assertTrue(client.keyspace("shop").lock("a", TTL, TTL).isHeld());
 
       assertTrue(arrivals.get(3) - arrivals.get(2) >= Duration.ofMillis(1500).toNanos());

@@ -36,6 +36,9 @@ public final class ScriptedNode implements AutoCloseable {
 
   public volatile boolean closesAfterAnswer;
 
+  /** Refuses requests that would wait in line, which the script then doesn't get. */
+  public volatile boolean lacksLines;
+
   public final AtomicInteger routeQuestions = new AtomicInteger();
 
   /** Connections on which nothing arrives any more, as after a NAT has forgotten them. */
@@ -154,6 +157,12 @@ public final class ScriptedNode implements AutoCloseable {
         }
         if (request.head().startsWith("HEAD /health/live ")) {
           client.getOutputStream().write(answer(200, "").getBytes(StandardCharsets.ISO_8859_1));
+          continue;
+        }
+        if (lacksLines && !request.parameter("wait").isEmpty()) {
+          client
+              .getOutputStream()
+              .write(problem(400, "bad-parameter").getBytes(StandardCharsets.ISO_8859_1));
           continue;
         }
         boolean isForRoutes = request.parameter("routes").equals("true");

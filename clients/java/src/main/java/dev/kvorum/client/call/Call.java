@@ -119,6 +119,11 @@ public final class Call implements AutoCloseable {
     exchanges.endAtRateLimit();
   }
 
+  /** From now on the request waits in the line of its key, if there is a wait. */
+  public void waitIn(Optional<LineWait> line) {
+    exchanges.waitIn(line);
+  }
+
   /** From now on the call needs a place among the {@link LockWaits} once it has met a lock. */
   public void limitLockWaits() {
     limitsLockWaits = true;

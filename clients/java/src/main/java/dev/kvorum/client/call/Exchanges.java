@@ -40,6 +40,7 @@ final class Exchanges {
   private Optional<ExchangeListener> listener = Optional.empty();
 
   private Optional<Route> route = Optional.empty();
+  private Optional<LineWait> line = Optional.empty();
   private String lastNode = Routes.UNKNOWN_NODE;
   private boolean waitsForRateLimit = true;
   private OptionalLong firstWriteMillis = OptionalLong.empty();
@@ -67,6 +68,10 @@ final class Exchanges {
 
   void follow(Optional<Route> next) {
     route = next;
+  }
+
+  void waitIn(Optional<LineWait> next) {
+    line = next;
   }
 
   void endAtRateLimit() {
@@ -205,7 +210,13 @@ final class Exchanges {
     long began = listener.isPresent() ? System.nanoTime() : 0;
     try {
       String token = token();
-      Request timed = limit(connection, request, mode);
+      long waitNanos = line.isPresent() ? line.get().beginAttempt(connection) : 0;
+      Request timed =
+          limit(
+              connection,
+              line.isPresent() ? line.get().addTo(request, waitNanos) : request,
+              mode,
+              waitNanos);
       // Not always: a call that is slow wherever it goes must get its answer. So must one that
       // waits for a lock, as giving it up would put its outcome in doubt.
       boolean isAbortable =
@@ -215,12 +226,12 @@ final class Exchanges {
       }
       Response response;
       try {
-        response =
-            awaitAnswer(
-                connection,
-                token.isEmpty() ? timed : timed.with("Authorization", "Bearer " + token));
+        Request sent = token.isEmpty() ? timed : timed.with("Authorization", "Bearer " + token);
+        // A wait in line is no silence of the node.
+        response = waitNanos > 0 ? connection.http.exchange(sent) : awaitAnswer(connection, sent);
       } finally {
         isAborted = isAbortable && !route.get().endAbortable(connection);
+        isAborted |= waitNanos > 0 && !line.get().endAttempt();
       }
       Optional<ProblemDetail> problem = response.problem();
       Attempt<T> attempt =
@@ -276,14 +287,15 @@ final class Exchanges {
   }
 
   /** Tells the node to give up shortly before the client would, so that its answer arrives. */
-  private Request limit(Connection connection, Request request, Mode mode) {
-    long leftNanos = Math.max(0, deadlineNanos - System.nanoTime());
+  private Request limit(Connection connection, Request request, Mode mode, long waitNanos) {
+    long leftNanos = Math.max(0, deadlineNanos - System.nanoTime() - waitNanos);
     lastLeftNanos = leftNanos;
     // Each attempt begins at the end of the queue for a locked key, so short ones may all fail.
     long attemptNanos =
         hasMetLock ? leftNanos : Math.min(leftNanos, settings.attemptTime().toNanos());
     connection.http.limit(
-        Duration.ofNanos(mode == Mode.ONCE ? leftNanos : attemptNanos), deadlineNanos);
+        Duration.ofNanos(waitNanos + (mode == Mode.ONCE ? leftNanos : attemptNanos)),
+        deadlineNanos);
     if (mode == Mode.PLAIN || mode == Mode.STREAM) {
       return request;
     }

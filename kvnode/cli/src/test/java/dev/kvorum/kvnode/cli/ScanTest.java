@@ -104,6 +104,14 @@ class ScanTest {
   }
 
   @Test
+  void aCountByFolderHasKeysBytesAndNames() throws IOException {
+    String folder = "{\"folder\":\"a/\",\"count\":7,\"bytes\":900}";
+    String answer = page(folder, "{\"count\":7,\"bytes\":900}");
+    assertEquals("7\t900\ta/\n", printed(answer, "scan", "--count", "--delimiter=/"));
+    assertEquals(folder + "\n", printed(answer, "scan", "--count", "--delimiter=/", "--json"));
+  }
+
+  @Test
   void aCountAddsUpItsParts() throws IOException {
     String count = "{\"count\":7,\"bytes\":900}";
     assertEquals(count + "\n", printed(page(count), "scan", "--count", "--json"));
@@ -111,7 +119,7 @@ class ScanTest {
       Typed typed = at(server);
       assertEquals(0, typed.run("scan", "--count"));
       assertEquals("14\n", typed.out());
-      for (String other : List.of("--limit=1", "--keys-only", "--delimiter=/")) {
+      for (String other : List.of("--limit=1", "--keys-only")) {
         assertEquals(2, at(server).run("scan", "--count", other));
       }
       assertEquals(2, at(server).run("scan", "--delimiter="));

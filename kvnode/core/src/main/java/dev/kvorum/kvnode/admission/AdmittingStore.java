@@ -5,9 +5,11 @@ import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.fair.Requester;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.shard.leaderless.KeyspaceStores;
+import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.entry.DeleteKeys;
 import dev.kvorum.kvnode.shard.machine.query.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.query.Consistency;
 import dev.kvorum.kvnode.shard.machine.query.ScanRequest;
@@ -15,6 +17,8 @@ import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.replica.context.NodePressure;
+import dev.kvorum.kvnode.shard.replica.line.Awaited;
+import dev.kvorum.kvnode.shard.route.JoinResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
 import dev.kvorum.kvnode.shard.route.NodeContext;
@@ -144,6 +148,11 @@ public final class AdmittingStore implements KeyValueStore {
   }
 
   @Override
+  public Outcome.OfWrite deleteKeys(String keyspace, DeleteKeys command, long deadlineNanos) {
+    return storeOf(keyspace).deleteKeys(keyspace, command, deadlineNanos);
+  }
+
+  @Override
   public ScanResult scan(String keyspace, ScanRequest request, long deadlineNanos) {
     KeyValueStore store = storeOf(keyspace);
     return retries.repeatRead(
@@ -187,6 +196,16 @@ public final class AdmittingStore implements KeyValueStore {
   @Override
   public OptionalLong groupOf(String keyspace, byte[] key) {
     return stores.known(keyspace).groupOf(keyspace, key);
+  }
+
+  @Override
+  public JoinResult join(
+      String keyspace,
+      Awaited awaited,
+      Optional<RecordLookup> repeat,
+      long endNanos,
+      long deadlineNanos) {
+    return storeOf(keyspace).join(keyspace, awaited, repeat, endNanos, deadlineNanos);
   }
 
   @Override

@@ -16,6 +16,12 @@ public final class FeatureLevel {
   /** Puts that keep the deadline of their key. */
   public static final int KEPT_TTLS = 8;
 
+  /** Requests that wait in the line of a key. */
+  public static final int WAITS = 8;
+
+  /** Ranges that each shard deletes by itself. */
+  public static final int DELETIONS_IN_SHARDS = 8;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 8;
 

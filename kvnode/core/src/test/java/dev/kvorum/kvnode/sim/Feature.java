@@ -15,6 +15,8 @@ public enum Feature {
   UPGRADE(4),
   /** Clients use keys with a TTL, atomic batches and groups of writes. */
   LOCKS(3),
+  /** Further clients wait in line for those locks, and for changes of keys. */
+  WAITERS(2, LOCKS),
   /** Keyspaces are created, dropped and brought back. */
   KEYSPACES(6),
   /** Clients watch the changes of all keys. */

@@ -29,7 +29,9 @@ import dev.kvorum.kvnode.sim.clients.RenewingClient;
 import dev.kvorum.kvnode.sim.clients.RestoreClient;
 import dev.kvorum.kvnode.sim.clients.SimAdministrator;
 import dev.kvorum.kvnode.sim.clients.SimClient;
+import dev.kvorum.kvnode.sim.clients.StrandedWaiters;
 import dev.kvorum.kvnode.sim.clients.TransactionClient;
+import dev.kvorum.kvnode.sim.clients.WaitSender;
 import dev.kvorum.kvnode.sim.clients.WatchingClient;
 import dev.kvorum.kvnode.sim.clients.WriteSender;
 import dev.kvorum.kvnode.sim.clients.WriterClient;
@@ -78,6 +80,7 @@ public final class Simulation {
   private Optional<RestoreClient> restoreClient = Optional.empty();
   private Optional<RangeClient> rangeClient = Optional.empty();
   private Optional<LossAdministrator> lossAdministrator = Optional.empty();
+  private Optional<StrandedWaiters> waiters = Optional.empty();
   private Optional<TwoUsers> users = Optional.empty();
   private final SimNetwork network;
   private final Nemesis nemesis;
@@ -147,6 +150,9 @@ public final class Simulation {
     for (int i = 0; i < LOCK_CLIENTS; i++) {
       lockClients.add(new LockClient(context, sender("lock" + i, random), locks, random.split()));
     }
+    if (has(Feature.WAITERS)) {
+      addWaiters(locks, random("waiters"));
+    }
     if (has(Feature.SLOW_READS)) {
       new LockReader(context, nodes, locks, random("lock reader")).begin();
     }
@@ -155,6 +161,17 @@ public final class Simulation {
       batchClients.add(
           new BatchClient(context, sender("batch" + i, random), counters, random.split()));
     }
+  }
+
+  private void addWaiters(LockClient.Locks locks, SplittableRandom random) {
+    var waits = new WaitSender(context, nodes, random.split());
+    for (int i = 0; i < LOCK_CLIENTS; i++) {
+      lockClients.add(
+          new LockClient(context, sender("waiter" + i, random), locks, random.split())
+              .waitingBy(waits));
+    }
+    waiters =
+        Optional.of(new StrandedWaiters(context, sender("awaited", random), waits, random.split()));
   }
 
   private void addAdministrators() {
@@ -250,6 +267,7 @@ public final class Simulation {
       cutClient.ifPresent(CutClient::begin);
       restoreClient.ifPresent(RestoreClient::begin);
       rangeClient.ifPresent(RangeClient::begin);
+      waiters.ifPresent(StrandedWaiters::begin);
       lossAdministrator.ifPresent(LossAdministrator::begin);
       users.ifPresent(TwoUsers::begin);
       if (has(Feature.TRANSACTIONS)) {
@@ -309,6 +327,7 @@ public final class Simulation {
     cutClient.ifPresent(CutClient::stop);
     restoreClient.ifPresent(RestoreClient::stop);
     rangeClient.ifPresent(RangeClient::stop);
+    waiters.ifPresent(StrandedWaiters::stop);
     context.heldRequests().awaitEnd();
     var convergenceChecker = new ConvergenceChecker(context, nodes);
     long deadline = context.now() + context.scenario().withTimeForCopies(HEALING_NANOS_MAX);
@@ -348,6 +367,7 @@ public final class Simulation {
         .or(convergenceChecker::refused)
         .or(convergenceChecker::expired)
         .or(convergenceChecker::locked)
+        .or(() -> waiters.flatMap(StrandedWaiters::missing))
         .or(
             () ->
                 watchingClients.stream().flatMap(client -> client.missing().stream()).findFirst());

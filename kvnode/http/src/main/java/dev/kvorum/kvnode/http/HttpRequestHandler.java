@@ -90,7 +90,7 @@ final class HttpRequestHandler implements Handler {
       metrics.answered(
           KvPath.kindOf(request.prologue()),
           httpResponse.status().code(),
-          System.nanoTime() - began);
+          System.nanoTime() - began - connection.asideNanos());
     }
     httpExchange.discardBody();
   }

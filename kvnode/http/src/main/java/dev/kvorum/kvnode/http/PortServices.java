@@ -23,6 +23,7 @@ import dev.kvorum.kvnode.http.kv.AwaitedRestore;
 import dev.kvorum.kvnode.http.kv.KvService;
 import dev.kvorum.kvnode.http.kv.RoutesService;
 import dev.kvorum.kvnode.http.kv.UsageFilter;
+import dev.kvorum.kvnode.http.kv.WaitService;
 import dev.kvorum.kvnode.http.kv.WatchService;
 import dev.kvorum.kvnode.http.metrics.MeteredStore;
 import dev.kvorum.kvnode.http.metrics.Metrics;
@@ -63,6 +64,7 @@ final class PortServices {
   private final Gate gate;
   private final WriteLog writeLog;
   private final Listener.Resources clientResources;
+  private final WaitService waits;
   private final Service keys;
   private final Service watches;
   private final Service openApi;
@@ -100,12 +102,14 @@ final class PortServices {
                 throttle,
                 writeLog,
                 metrics.refusals()));
+    waits = new WaitService(store, options.heap(), metrics);
     Gate.Guarded kv =
         KvService.of(
             new MeteredStore(store, metrics),
             cluster::state,
             options,
             clientResources.memory(),
+            waits,
             metrics);
     keys =
         new AwaitedRestore(
@@ -130,9 +134,10 @@ final class PortServices {
     return audit;
   }
 
-  /** From now on the node is not ready, and watches end. */
+  /** From now on the node is not ready, and watches and waits end. */
   void drain() {
     draining.set(true);
+    waits.drain();
   }
 
   /** Comes after the last request. */

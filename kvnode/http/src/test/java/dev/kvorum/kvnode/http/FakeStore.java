@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.http;
 
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
@@ -13,9 +14,12 @@ import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.replica.LockPatience;
+import dev.kvorum.kvnode.shard.replica.line.Awaited;
+import dev.kvorum.kvnode.shard.route.JoinResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
 import dev.kvorum.kvnode.shard.route.ReadGroup;
+import dev.kvorum.kvnode.shard.route.RouteTestAccess;
 import dev.kvorum.kvnode.shard.route.Snapshot;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -42,6 +46,9 @@ import java.util.function.Supplier;
  * set its outcomes.
  */
 public final class FakeStore implements KeyValueStore {
+
+  /** Runs when a request begins to wait. */
+  public volatile Runnable onJoin = () -> {};
 
   public record Row(byte[] value, long version, OptionalLong ttlMillis) {
     public Row(byte[] value, long version) {
@@ -397,5 +404,16 @@ public final class FakeStore implements KeyValueStore {
     } catch (InterruptedException e) {
       throw new IllegalStateException("cut off", e);
     }
+  }
+
+  @Override
+  public JoinResult join(
+      String keyspace,
+      Awaited awaited,
+      Optional<RecordLookup> repeat,
+      long endNanos,
+      long deadlineNanos) {
+    onJoin.run();
+    return RouteTestAccess.placeThatIsNeverCalled(awaited);
   }
 }

@@ -86,6 +86,20 @@ class ScanShapesOverHttpTest {
     assertEquals("{\"count\":0,\"bytes\":0}\n", get("count=true&prefix=none").text());
   }
 
+  @Test
+  void aCountWithADelimiterHasALineForEachFolderAndTheTotal() throws IOException {
+    for (String key : List.of("f/a/1", "f/a/x/2", "f/b", "f/c/1")) {
+      SERVERS.client("PUT /kv/default/" + key, "12");
+    }
+    assertEquals(
+        """
+        {"folder":"f/a/","count":2,"bytes":4}
+        {"folder":"f/c/","count":1,"bytes":2}
+        {"count":4,"bytes":8}
+        """,
+        get("count=true&prefix=f/&delimiter=/").text());
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"false", "true"})
   void aCountThatCannotGoOnHasACursorForTheRest(String reverse) throws IOException {
@@ -120,7 +134,6 @@ class ScanShapesOverHttpTest {
   @ParameterizedTest
   @CsvSource({
     "count=true&limit=5, leave out limit",
-    "count=true&delimiter=/, leave out limit and delimiter",
     "count=1, true or false",
     "values=no, true or false",
     "delimiter=, is empty",

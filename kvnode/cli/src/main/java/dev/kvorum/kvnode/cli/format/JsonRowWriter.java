@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.cli.format;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.kvorum.client.Change;
 import dev.kvorum.client.Entry;
+import dev.kvorum.client.FolderCount;
 import dev.kvorum.client.ListItem;
 import dev.kvorum.client.Version;
 import dev.kvorum.kvnode.text.JsonLines;
@@ -54,6 +55,14 @@ public final class JsonRowWriter implements RowWriter {
         members(key.version(), key.ttl());
       }
     }
+    end();
+  }
+
+  public void write(FolderCount folder) throws IOException {
+    json.writeStartObject();
+    lines.member(json, "folder", folder.folder().nameBytes());
+    json.writeNumberField("count", folder.count().keys());
+    json.writeNumberField("bytes", folder.count().valueBytes());
     end();
   }
 

@@ -1,7 +1,9 @@
 package dev.kvorum.kvnode.cli.keys;
 
 import dev.kvorum.client.Change;
+import dev.kvorum.client.Count;
 import dev.kvorum.client.Entry;
+import dev.kvorum.client.FolderCount;
 import dev.kvorum.client.ListItem;
 import dev.kvorum.kvnode.cli.format.CopiedRow;
 import dev.kvorum.kvnode.cli.format.JsonRowWriter;
@@ -38,6 +40,16 @@ final class RowPrinter {
       json.write(item);
     } else {
       out.println(field(item.nameBytes()));
+    }
+  }
+
+  void print(FolderCount folder) throws IOException {
+    if (isJson) {
+      json.write(folder);
+    } else {
+      Count count = folder.count();
+      out.println(
+          count.keys() + "\t" + count.valueBytes() + "\t" + field(folder.folder().nameBytes()));
     }
   }
 

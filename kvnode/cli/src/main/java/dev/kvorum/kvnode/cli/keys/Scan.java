@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.keys;
 
 import dev.kvorum.client.Count;
+import dev.kvorum.client.FolderCount;
 import dev.kvorum.client.Keyspace;
 import dev.kvorum.client.Kvorum;
 import dev.kvorum.client.NotDoneException;
@@ -18,6 +19,7 @@ import dev.kvorum.kvnode.cli.shell.RangeOptions;
 import dev.kvorum.kvnode.cli.shell.RangeReader;
 import dev.kvorum.kvnode.cli.shell.TextArguments;
 import java.io.IOException;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -38,6 +40,7 @@ import picocli.CommandLine.Option;
       "  kv scan --prefix users/ --keys-only",
       "  kv scan --prefix users/ --delimiter /       its keys and folders, as ls shows them",
       "  kv scan --prefix users/ --count",
+      "  kv scan --count --delimiter /               keys, bytes and name of each folder",
       "  kv scan --prefix accounts/ --snapshot       as they are at one moment",
       "",
       "Text is one row a line: key, tab, value; unprintable bytes are written \\t, \\n or \\xNN.",
@@ -76,9 +79,8 @@ public final class Scan implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    if (counts && (keysOnly || delimiter.isPresent() || rangeOptions.hasLimit())) {
-      throw CommandFailedException.usage(
-          "--count takes no --keys-only, --delimiter or --limit", "");
+    if (counts && (keysOnly || rangeOptions.hasLimit())) {
+      throw CommandFailedException.usage("--count takes no --keys-only or --limit", "");
     }
     if (delimiter
         .map(text -> TextArguments.checked("--delimiter", text))
@@ -91,7 +93,10 @@ public final class Scan implements Callable<Integer> {
     RowPrinter rows = new RowPrinter(commandEnvironment.out(), output);
     try (Kvorum client = endpointOptions.client(commandEnvironment)) {
       Keyspace keyspace = client.keyspace(endpointOptions.keyspace());
-      if (counts) {
+      if (counts && delimiter.isPresent()) {
+        print(
+            keyspace.countFolders(rangeOptions.range(), delimiter.get(), options).iterator(), rows);
+      } else if (counts) {
         print(keyspace.count(rangeOptions.range(), options));
       } else if (delimiter.isPresent()) {
         print(
@@ -122,6 +127,12 @@ public final class Scan implements Callable<Integer> {
       }
     }
     reader.cursor().ifPresent(this::printCursor);
+  }
+
+  private void print(Iterator<FolderCount> folders, RowPrinter rows) throws IOException {
+    while (!commandEnvironment.out().checkError() && folders.hasNext()) {
+      rows.print(folders.next());
+    }
   }
 
   private void print(Count count) {

@@ -2,10 +2,8 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
-import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import dev.kvorum.kvnode.raft.Entry;
 import dev.kvorum.kvnode.raft.Invariant;
@@ -15,6 +13,7 @@ import dev.kvorum.kvnode.shard.machine.command.Proposal;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.entry.ChildShard;
 import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.entry.DeleteKeys;
 import dev.kvorum.kvnode.shard.machine.entry.FillPage;
 import dev.kvorum.kvnode.shard.machine.entry.FillPosition;
 import dev.kvorum.kvnode.shard.machine.entry.LogCommand;
@@ -36,6 +35,8 @@ import dev.kvorum.kvnode.shard.machine.time.TimeState;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -164,13 +165,7 @@ public final class KeyValueMachine implements StateMachine {
 
   @Override
   public int featureLevel(byte[] command) {
-    LogCommand.Stamped decoded = CommandCodec.decodeStamped(command);
-    if (decoded instanceof LogCommand.Expire) {
-      throw new IllegalArgumentException("a removal of expired keys, which only a leader proposes");
-    }
-    return decoded instanceof LogCommand.Proposed
-        ? CommandCodec.decodeKeys(command).featureLevel()
-        : FeatureLevel.OLDEST;
+    return CommandCodec.featureLevel(command);
   }
 
   /** The mark of a command that a follower's node has forwarded. */
@@ -208,6 +203,11 @@ public final class KeyValueMachine implements StateMachine {
   public void tellChanges(ChangeListener listener) {
     changeListener = listener;
     listener.reset(counters.version());
+  }
+
+  /** From now on names each key that an entry writes or removes, before the engine has that. */
+  public void tellWrites(Consumer<byte[]> listener) {
+    versionedValues.setOnWrite(listener);
   }
 
   @Override
@@ -270,7 +270,11 @@ public final class KeyValueMachine implements StateMachine {
   public void apply(List<Entry> entries, Applied applied) {
     Entry first = entries.getFirst();
     switch (LogCommand.of(first)) {
-      case LogCommand.Proposed _, LogCommand.OfRaft _ -> applyAll(entries, applied);
+      case LogCommand.Proposed _, LogCommand.OfRaft _ ->
+          applyAll(
+              entries, applied, (entry, batch) -> apply(entry, batch, applied.wantsOutcome(entry)));
+      case DeleteKeys command ->
+          applyAll(entries, applied, (entry, batch) -> deleteKeys(command, entry, batch));
       case ShardCommand command -> applied.applied(first, change(command, first.position()));
       case LogCommand.Expire command -> applied.applied(first, expire(command, first));
       case TimeCommand command -> applied.applied(first, changeTime(command, first));
@@ -279,14 +283,15 @@ public final class KeyValueMachine implements StateMachine {
     }
   }
 
-  private void applyAll(List<Entry> entries, Applied applied) {
+  private void applyAll(
+      List<Entry> entries, Applied applied, BiFunction<Entry, Batch, WriteResult> write) {
     var batch = new Batch(entries.getLast().index());
     var ends = new WriteResult[entries.size()];
     Counters before = counters;
     for (int i = 0; i < ends.length; i++) {
       Entry entry = entries.get(i);
       switch (entry.kind()) {
-        case COMMAND -> ends[i] = apply(entry, batch, applied.wantsOutcome(entry));
+        case COMMAND -> ends[i] = write.apply(entry, batch);
         case NOOP, MEMBERSHIP -> {} // handled by Raft
         case SHARD -> throw new Invariant.Broken("a shard command is a batch of its own");
       }
@@ -371,37 +376,17 @@ public final class KeyValueMachine implements StateMachine {
     return finish(batch);
   }
 
-  /** Stores a page of a survivor, unless the shard has that page already, or has been opened. */
   private WriteResult fill(FillPage page, Entry entry) {
     var batch = Batch.cold(entry.index());
-    Optional<ShardState> taking =
-        state.filter(
-            shard ->
-                shard.epoch() == ShardDescriptor.FIRST_EPOCH
-                    && fillPosition.awaits(page.fromKey()));
-    taking.ifPresent(shard -> store(page, shard, batch));
+    boolean isTaken =
+        state.isPresent() && SurvivorPages.store(page, state.get(), fillPosition, batch);
     engine.apply(batch);
-    if (taking.isPresent() && (page.isFirst() || page.after().isDone())) {
+    if (isTaken && (page.isFirst() || page.after().isDone())) {
       reload();
-    } else if (taking.isPresent()) {
+    } else if (isTaken) {
       fillPosition = page.after();
     }
     return new WriteResult.Ended(new Outcome.Replaced(counters.version()));
-  }
-
-  /**
-   * The shard counts as loading from its first page on, so that none of its keys expires before it
-   * has them all, and their time.
-   */
-  private static void store(FillPage page, ShardState shard, Batch batch) {
-    page.rows().forEach(row -> batch.put(row.key(), row.value()));
-    batch.put(EngineKeys.FILL, page.after().encode());
-    if (page.isFirst()) {
-      ShardSettings loading = shard.settings().asLoading();
-      batch.put(
-          EngineKeys.SHARD,
-          ShardState.begin(shard.shard(), shard.range(), shard.epoch(), loading).encode());
-    }
   }
 
   /** Jumps to a later time if that shortens no life. Only a log from before 0.6.0 asks for it. */
@@ -572,8 +557,7 @@ public final class KeyValueMachine implements StateMachine {
     if (!isServed) {
       return new WriteResult.KeyNotInShard();
     }
-    time.beforeWrite(entry.term(), counters.stampMillis(), batch);
-    advanceStamp(entry);
+    beginWrite(entry, batch);
     var commands =
         new CommandProcessor(
             versionedValues, requestTables, counters.stampMillis(), batch, wantsOutcome);
@@ -581,6 +565,22 @@ public final class KeyValueMachine implements StateMachine {
         new LockingProcessor(
                 commands, transactions, expiryIndex, changeIndex, state.orElseThrow().range())
             .apply(proposal, entry));
+  }
+
+  private WriteResult deleteKeys(DeleteKeys command, Entry entry, Batch batch) {
+    if (servedRange().isEmpty()) {
+      return new WriteResult.KeyNotInShard();
+    }
+    beginWrite(entry, batch);
+    return new WriteResult.Ended(
+        new RangeProcessor(
+                engine, versionedValues, transactions.locks(), servedRange().get(), counters)
+            .apply(command, batch));
+  }
+
+  private void beginWrite(Entry entry, Batch batch) {
+    time.beforeWrite(entry.term(), counters.stampMillis(), batch);
+    advanceStamp(entry);
   }
 
   private boolean serves(Proposal proposal) {

@@ -47,6 +47,13 @@ public final class RecordLookup {
         writes.stream().map(new WriteDigest.Hasher()::of).toList());
   }
 
+  /** Finds only a write that the shard would not apply again: it has a record, or a later one. */
+  public static RecordLookup ofRepeat(Command.Write write) {
+    RecordLookup any = of(write);
+    return new RecordLookup(
+        any.hash, any.id, Integer.MAX_VALUE, any.writes); // no record is so large
+  }
+
   /** The hash that its command is routed by. */
   public int hash() {
     return hash;

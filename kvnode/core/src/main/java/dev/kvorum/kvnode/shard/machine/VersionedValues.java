@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -40,6 +41,7 @@ final class VersionedValues {
 
   private long earliestRowMillis = StoredValue.NEVER;
 
+  private Consumer<byte[]> onWrite = _ -> {};
   private long defaultTtlMillis;
   private boolean removesRows;
   private OptionalLong newestGapMillis = OptionalLong.empty();
@@ -55,6 +57,10 @@ final class VersionedValues {
     this.engine = engine;
     this.changes = changes;
     this.nextVersion = nextVersion;
+  }
+
+  void setOnWrite(Consumer<byte[]> listener) {
+    onWrite = listener;
   }
 
   void setRemovesRows(boolean removes) {
@@ -209,6 +215,12 @@ final class VersionedValues {
         batch);
   }
 
+  /** Deletes a key whose stored value the caller has read, as a client's deletion does. */
+  void deleteStored(byte[] key, byte[] stored, long nowMillis, Batch batch) {
+    index(key, StoredValue.NEVER, Optional.of(stored), nowMillis, batch);
+    delete(key, KeyChange.Type.DELETE, nowMillis, batch);
+  }
+
   /** Deletes a key and returns the version of the deletion. */
   long delete(byte[] key, KeyChange.Type why, long nowMillis, Batch batch) {
     return delete(key, new ChangedRow.Removal(why, OptionalLong.empty()), nowMillis, batch);
@@ -218,6 +230,7 @@ final class VersionedValues {
     byte[] engineKey = EngineKeys.data(key);
     batch.delete(engineKey);
     inBatch.put(new HashedKey(engineKey), Optional.empty());
+    onWrite.accept(key);
     return changed(new ChangedRow(removal, nowMillis, key), batch);
   }
 
@@ -283,6 +296,7 @@ final class VersionedValues {
     byte[] encoded = value.encode();
     batch.put(engineKey, encoded);
     inBatch.put(new HashedKey(engineKey), Optional.of(encoded));
+    onWrite.accept(key);
   }
 
   /** Stores a row of a backup with its version; a repeat changes nothing. */

@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.entry.DeleteKeys;
 import dev.kvorum.kvnode.shard.machine.entry.FillPage;
 import dev.kvorum.kvnode.shard.machine.entry.LogCommand;
 import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
@@ -43,7 +44,7 @@ public record LogEnd(LogPosition position, long lastWriteMillis) {
 
   private static boolean isWrite(Entry entry) {
     return switch (LogCommand.of(entry)) {
-      case LogCommand.Proposed _, LogCommand.Load _, FillPage _ -> true;
+      case LogCommand.Proposed _, LogCommand.Load _, FillPage _, DeleteKeys _ -> true;
       case LogCommand.OfRaft _, ShardCommand _, LogCommand.Expire _, TimeCommand _ -> false;
     };
   }

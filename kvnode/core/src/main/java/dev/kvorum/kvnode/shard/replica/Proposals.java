@@ -312,7 +312,8 @@ final class Proposals implements StateMachine.Applied {
     return context.unpausedTime().at(context.clock().nanos());
   }
 
-  private OptionalLong leaderNode() {
+  /** Empty if this replica leads, or knows no leader. */
+  OptionalLong leaderNode() {
     return core.leader() == HardState.NOBODY || core.leads()
         ? OptionalLong.empty()
         : context.map().nodeOf(core.leader());

@@ -14,6 +14,8 @@ import dev.kvorum.kvnode.shard.replica.background.CopyProgress;
 import dev.kvorum.kvnode.shard.replica.context.Contradictions;
 import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.context.ReplicaOptions;
+import dev.kvorum.kvnode.shard.replica.line.LineReply;
+import dev.kvorum.kvnode.shard.replica.line.LineRequest;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -201,6 +203,13 @@ public final class RaftReplica {
   /** Accepts a read unless too many requests wait. */
   public boolean offer(PendingRead read) {
     return inbox.offer(read);
+  }
+
+  /**
+   * @param reply is called once, on any thread; must not block
+   */
+  public void offer(LineRequest request, Consumer<LineReply> reply) {
+    inbox.put(new ReplicaInput.OfLine(request, reply));
   }
 
   public void deliver(Message message) {

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.replica;
 
+import dev.kvorum.kvnode.heap.HeapShare;
 import dev.kvorum.kvnode.log.LogBase;
 import dev.kvorum.kvnode.log.WalAppend;
 import dev.kvorum.kvnode.raft.Contradiction;
@@ -17,6 +18,7 @@ import dev.kvorum.kvnode.shard.replica.context.InboundEntries;
 import dev.kvorum.kvnode.shard.replica.context.ReplicaContext;
 import dev.kvorum.kvnode.shard.replica.context.ReplicaOptions;
 import dev.kvorum.kvnode.shard.replica.event.ReplicaEvents;
+import dev.kvorum.kvnode.shard.replica.line.KeyLines;
 import dev.kvorum.kvnode.shard.replica.snapshot.CatchUpNotices;
 import dev.kvorum.kvnode.shard.replica.snapshot.IncomingSnapshot;
 import dev.kvorum.kvnode.shard.replica.snapshot.OutgoingSnapshots;
@@ -59,6 +61,7 @@ final class ReplicaDriver {
   private final LockQueue lockQueue;
   private final ReplicaEvents events;
   private final ChangeWaiters changeWaiters;
+  private final KeyLines lines;
 
   /** The inputs of this turn that are not handled yet. */
   private final Deque<ReplicaInput> turn = new ArrayDeque<>();
@@ -121,6 +124,12 @@ final class ReplicaDriver {
     events = new ReplicaEvents(options.shard(), context.events(), core.status(), now);
     changeWaiters = new ChangeWaiters(context.clock());
     machine.keyValues().ifPresent(keys -> keys.tellChanges(changeWaiters));
+    lines =
+        new KeyLines(
+            machine,
+            core,
+            context.pressure().heap().account(HeapShare.WATCHES),
+            proposals::leaderNode);
   }
 
   /** Thread-safe. */
@@ -203,6 +212,7 @@ final class ReplicaDriver {
     hold.endIfBroken(now);
     hold.measureLag(now);
     lockQueue.release(now);
+    lines.update(now);
     if (inbox.takeProbe()) {
       reads.probe();
     }
@@ -291,6 +301,7 @@ final class ReplicaDriver {
     forwarded().reached(applier.appliedTerm());
     core.applied(last);
     grantReads();
+    lines.update(context.clock().nanos());
     hold.takeViewIfApplied();
     publishPending();
     if (applier.canApply() || lockQueue.isDue()) { // otherwise a tick checks again
@@ -330,9 +341,14 @@ final class ReplicaDriver {
 
   /** When this replica needs a turn though nothing else happens. */
   OptionalLong wakeAtNanos() {
-    return inbox.isClosed() || isSealed || hold.isActive() || admission.isExhausted()
-        ? OptionalLong.empty()
-        : proposals.nextExpiryNanos();
+    if (inbox.isClosed() || isSealed || hold.isActive() || admission.isExhausted()) {
+      return OptionalLong.empty(); // it has ended, or takes ticks
+    }
+    OptionalLong expiry = proposals.nextExpiryNanos();
+    OptionalLong check = lines.wakeAtNanos();
+    return check.isEmpty() || expiry.isPresent() && expiry.getAsLong() - check.getAsLong() < 0
+        ? expiry
+        : check;
   }
 
   void wantCheckpoint() {
@@ -371,6 +387,7 @@ final class ReplicaDriver {
   private void endRequests() {
     published.withdrawReadGuarantees();
     changeWaiters.close();
+    lines.dropAll();
     lockQueue.endAll();
     hold.endAll();
     proposals.endWrites();
@@ -391,6 +408,9 @@ final class ReplicaDriver {
       case PendingWrite write -> {
         inbox.requestTaken();
         if (admission.admits(write, core, now)) {
+          if (!write.isOfShard()) {
+            lines.arrived(write.command(), now);
+          }
           lockQueue.take(write, now);
         } else {
           write.end(new Outcome.Busy(Limit.DISK_SPACE));
@@ -420,6 +440,7 @@ final class ReplicaDriver {
         receive(message);
       }
       case ReplicaInput.Persisted(Effects.Persist persist) -> persisted(persist);
+      case ReplicaInput.OfLine(var request, var reply) -> lines.take(request, reply, now);
       case ReplicaInput.Task(var action) -> action.accept(core);
       case ReplicaInput.HoldStep(var step) -> step.accept(hold, now);
     }

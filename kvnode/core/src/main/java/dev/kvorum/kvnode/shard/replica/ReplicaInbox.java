@@ -4,6 +4,7 @@ import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.raft.RaftCore;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
+import dev.kvorum.kvnode.shard.replica.line.LineReply;
 import java.util.Collection;
 import java.util.OptionalLong;
 import java.util.Queue;
@@ -165,6 +166,7 @@ final class ReplicaInbox {
         requestTaken();
         read.end(new ReadResult.Refused(new Outcome.NoLeader()));
       }
+      case ReplicaInput.OfLine(_, var reply) -> reply.accept(LineReply.LOST);
       case ReplicaInput.Received _,
           ReplicaInput.Persisted _,
           ReplicaInput.Task _,

@@ -3,6 +3,8 @@ package dev.kvorum.kvnode.shard.replica;
 import dev.kvorum.kvnode.raft.Effects;
 import dev.kvorum.kvnode.raft.Message;
 import dev.kvorum.kvnode.raft.RaftCore;
+import dev.kvorum.kvnode.shard.replica.line.LineReply;
+import dev.kvorum.kvnode.shard.replica.line.LineRequest;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
@@ -13,7 +15,8 @@ sealed interface ReplicaInput
         ReplicaInput.Received,
         ReplicaInput.Persisted,
         ReplicaInput.Task,
-        ReplicaInput.HoldStep {
+        ReplicaInput.HoldStep,
+        ReplicaInput.OfLine {
 
   record Received(Message message) implements ReplicaInput {}
 
@@ -25,4 +28,7 @@ sealed interface ReplicaInput
 
   /** A step of a cut; it gets the time of the turn. */
   record HoldStep(ObjLongConsumer<WriteHold> step) implements ReplicaInput {}
+
+  /** A request of waiters. */
+  record OfLine(LineRequest request, Consumer<LineReply> reply) implements ReplicaInput {}
 }

@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Changes;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.FindRecord;
+import dev.kvorum.kvnode.shard.route.ForwardedRequest.Line;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Read;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Reads;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Scan;
@@ -104,6 +105,8 @@ public final class ForwardHandler implements RequestHandler {
       case Changes changes ->
           replyFromThread(
               request, reply, () -> ReplyCodec.encode(shard.changes(changes.request(), deadline)));
+      case Line line ->
+          shard.send(line.request(), deadline, end -> reply.send(LineCodec.encode(end)));
       case StopCheck check ->
           replyFromThread(
               request,
@@ -200,7 +203,7 @@ public final class ForwardHandler implements RequestHandler {
 
   private byte[] notServedHere(ForwardedRequest request) {
     return switch (request) {
-      case Write _, Transfer _ ->
+      case Write _, Transfer _, Line _ ->
           ReplyCodec.encode(new WriteResult.NotLeader(OptionalLong.empty()));
       case Reads _ -> ReplyCodec.encode(List.of(new Outcome.NoLeader()));
       case Scan scan when scan.shards().size() > 1 -> {

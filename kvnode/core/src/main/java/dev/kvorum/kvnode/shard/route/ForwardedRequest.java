@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.shard.machine.query.Consistency;
 import dev.kvorum.kvnode.shard.machine.query.ScanRequest;
 import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
+import dev.kvorum.kvnode.shard.replica.line.LineRequest;
 import java.util.List;
 
 /**
@@ -64,4 +65,6 @@ sealed interface ForwardedRequest {
 
   record FindRecord(long shard, int remainingMillis, RecordLookup lookup)
       implements ForwardedRequest {}
+
+  record Line(long shard, int remainingMillis, LineRequest request) implements ForwardedRequest {}
 }

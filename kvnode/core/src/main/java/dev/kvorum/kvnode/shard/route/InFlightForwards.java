@@ -40,7 +40,7 @@ public final class InFlightForwards {
   }
 
   private void handle(RequestHandler handler, long node, byte[] payload, Reply reply) {
-    if (RequestCodec.isForChanges(payload)) { // it may wait for long, and is lost without harm
+    if (RequestCodec.mayWait(payload)) { // such a request is lost without harm
       handler.handle(node, payload, reply);
       return;
     }

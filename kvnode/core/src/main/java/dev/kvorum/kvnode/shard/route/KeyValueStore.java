@@ -1,13 +1,16 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.entry.DeleteKeys;
 import dev.kvorum.kvnode.shard.machine.query.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.query.Consistency;
 import dev.kvorum.kvnode.shard.machine.query.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
+import dev.kvorum.kvnode.shard.replica.line.Awaited;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -62,6 +65,14 @@ public interface KeyValueStore {
   /** One page of a range. Each page is linearizable for each key, and is no snapshot. */
   ScanResult scan(String keyspace, ScanRequest request, long deadlineNanos);
 
+  /**
+   * Lets one shard delete the first keys of a range, for {@link RangeDeletion}. It waits for no
+   * lock, and is not repeated after a lost answer.
+   */
+  default Outcome.OfWrite deleteKeys(String keyspace, DeleteKeys command, long deadlineNanos) {
+    return new Outcome.NeedsRaft(keyspace);
+  }
+
   /** The caller closes it. */
   default Snapshot snapshot(String keyspace) {
     return (_, _) -> new ScanResult.Refused(new Outcome.NeedsRaft(keyspace));
@@ -72,6 +83,22 @@ public interface KeyValueStore {
    * one, or almost until the deadline.
    */
   ChangesResult changes(String keyspace, ChangesRequest request, long deadlineNanos);
+
+  /**
+   * Takes a place in the line of a key, for {@link KeyWait}. The caller closes it.
+   *
+   * @param repeat finds an earlier copy of a put. Such a put is called at once: otherwise it would
+   *     wait for the lock that it has taken itself.
+   * @param endNanos of the wait
+   */
+  default JoinResult join(
+      String keyspace,
+      Awaited awaited,
+      Optional<RecordLookup> repeat,
+      long endNanos,
+      long deadlineNanos) {
+    return new JoinResult.Refused(new Outcome.NeedsRaft(keyspace));
+  }
 
   /** Empty if this node knows no such keyspace that serves. */
   Optional<KeyspaceLayout> layout(String keyspace);

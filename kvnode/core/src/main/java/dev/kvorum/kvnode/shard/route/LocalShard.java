@@ -24,6 +24,8 @@ import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
 import dev.kvorum.kvnode.shard.replica.ReadResult;
 import dev.kvorum.kvnode.shard.replica.Stage;
+import dev.kvorum.kvnode.shard.replica.line.LineReply;
+import dev.kvorum.kvnode.shard.replica.line.LineRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -190,6 +192,11 @@ public final class LocalShard implements Shard {
     } catch (EngineException e) {
       return new ShardRead.Answered(outcomeOfFailedRead(e));
     }
+  }
+
+  @Override
+  public void send(LineRequest request, long deadlineNanos, Consumer<LineReply> end) {
+    replica.offer(request, end);
   }
 
   @Override

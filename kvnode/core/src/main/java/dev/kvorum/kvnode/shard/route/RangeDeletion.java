@@ -12,18 +12,26 @@ import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /**
- * Deletes the keys of a range page by page, and reads the next page meanwhile. It is not atomic: a
- * key that is unchanged from beginning to end is gone, and one that is written after its page was
- * read stays. Leaderless keyspaces have no conditions, so there such a write may go too.
+ * Deletes the keys of a range. It is not atomic: a key that is unchanged from beginning to end is
+ * gone, and one that is written meanwhile may stay. A range of more than a page is left to {@link
+ * ShardDeletion}. What that can't do is deleted page by page, while the next page is read.
+ * Leaderless keyspaces have no conditions, so there a write may go after its page was read.
  *
  * @param pages reads from {@code store}
+ * @param mayGoOn is asked before each page and each round, on the calling thread
  * @param threads runs each task on a thread of its own
  * @param pageRowsMax it holds two pages at a time
  */
 public record RangeDeletion(
-    KeyValueStore store, Pages pages, Executor threads, Clock clock, int pageRowsMax) {
+    KeyValueStore store,
+    Pages pages,
+    BooleanSupplier mayGoOn,
+    Executor threads,
+    Clock clock,
+    int pageRowsMax) {
 
   /** Of the keys of a page. */
   public static final StepSize PAGE_BYTES_MAX =
@@ -55,9 +63,34 @@ public record RangeDeletion(
   /** Returns when no deletion is under way any more. It gets on however near the deadline is. */
   public Result run(String keyspace, KeyRange range, long deadlineNanos) {
     var call = new Call(this, keyspace, deadlineNanos);
-    long deleted = 0;
+    ScanResult first = read(call, range);
+    if (!(first instanceof ScanResult.Page page)
+        || page.more().isEmpty()
+        || page.rows().isEmpty()
+        || store.isLeaderless(keyspace)
+        || !(store.layout(keyspace).orElse(null) instanceof KeyspaceLayout layout)) {
+      return deletePages(call, range, first, 0);
+    }
+    var inShards =
+        new ShardDeletion(
+            call, new KeyRange(page.rows().getFirst().key(), range.end()), layout.shards());
+    inShards.run();
+    if (inShards.isUnknown()) {
+      return new Unknown();
+    }
+    Optional<KeyRange> rest = inShards.rest();
+    if (rest.isPresent() && inShards.deleted() == 0 && call.mayGoOn()) {
+      return deletePages(call, range, first, 0);
+    }
+    return rest.isEmpty() || inShards.deleted() > 0 && call.isOver()
+        ? new Deleted(inShards.deleted(), rest)
+        : deletePages(call, rest.get(), read(call, rest.get()), inShards.deleted());
+  }
+
+  private Result deletePages(Call call, KeyRange range, ScanResult first, long deletedBefore) {
+    long deleted = deletedBefore;
     KeyRange rest = range;
-    ScanResult read = read(call, rest);
+    ScanResult read = first;
     while (read instanceof ScanResult.Page page) {
       Optional<ScanResult> next;
       var deletion = new PageDeletion(call, page.rows());
@@ -83,6 +116,9 @@ public record RangeDeletion(
   }
 
   private ScanResult read(Call call, KeyRange range) {
+    if (!call.mayGoOn()) {
+      return new ScanResult.Refused(new Outcome.NoLeader()); // any refusal ends the deletion
+    }
     var request =
         new ScanRequest(
             range,
@@ -100,6 +136,10 @@ public record RangeDeletion(
 
   /** One call of {@link #run}. */
   record Call(RangeDeletion context, String keyspace, long deadlineNanos) {
+
+    boolean mayGoOn() {
+      return context.mayGoOn.getAsBoolean();
+    }
 
     boolean isOver() {
       return context.clock.nanos() - deadlineNanos >= 0;

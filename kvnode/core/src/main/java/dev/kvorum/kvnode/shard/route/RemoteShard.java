@@ -20,6 +20,8 @@ import dev.kvorum.kvnode.shard.replica.ForwardedWrites;
 import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import dev.kvorum.kvnode.shard.replica.line.LineReply;
+import dev.kvorum.kvnode.shard.replica.line.LineRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -231,6 +233,23 @@ final class RemoteShard implements Shard {
         ReplyCodec::changes,
         ShardChanges::refused,
         deadlineNanos);
+  }
+
+  @Override
+  public void send(LineRequest request, long deadlineNanos, Consumer<LineReply> end) {
+    watch.request(
+        peers,
+        node,
+        RequestCodec.encode(new ForwardedRequest.Line(shard, remaining(deadlineNanos), request)),
+        deadlineNanos,
+        isGivenUp,
+        response -> end.accept(decode(response, LineCodec::reply, RemoteShard::notServed)));
+  }
+
+  private static LineReply notServed(Outcome.Refusal why) {
+    return why instanceof Outcome.NoLeader
+        ? LineReply.LOST
+        : new LineReply.NotServed(new WriteResult.Ended(why));
   }
 
   /** Sends a request that changes nothing: without an answer another replica may be asked. */

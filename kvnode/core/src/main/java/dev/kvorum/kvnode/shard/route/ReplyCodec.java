@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.engine.HashedKey;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.entry.StepCodec;
 import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
@@ -32,6 +33,7 @@ public final class ReplyCodec {
   private static final int PREPARED = 35;
   private static final int DECIDED = 36;
   private static final int BUSY_AT_LIMIT = 41;
+  private static final int KEYS_DELETED = 42;
   private static final int NOT_LEADER = 64;
   private static final int ROWS = 65;
   private static final int SAFE = 66;
@@ -144,6 +146,11 @@ public final class ReplyCodec {
       case Outcome.Finished(HashRange owned) -> out.u8(38).hashes(owned);
       case Outcome.PartlyOwned(HashRange owned) -> out.u8(39).hashes(owned);
       case Outcome.MayDeadlock _ -> out.u8(40);
+      case Outcome.KeysDeleted(int keys, long upToVersion, Optional<HashedKey> next) ->
+          out.u8(KEYS_DELETED)
+              .u32(keys)
+              .u64(upToVersion)
+              .bytes(next.map(HashedKey::bytes).orElse(new byte[0]));
       case Outcome.NeedsRaft _, Outcome.NoQuorum _ ->
           throw new IllegalArgumentException("no replica with a leader answers " + outcome);
     };
@@ -237,16 +244,15 @@ public final class ReplyCodec {
    * answer.
    */
   static WriteResult writeEnd(byte[] reply) {
-    return read(
-        reply,
-        in -> {
-          byte kind = in.get();
-          return switch (kind) {
-            case NOT_LEADER -> new WriteResult.NotLeader(WireBuffer.optional(in));
-            case MOVED -> new WriteResult.KeyNotInShard();
-            default -> new WriteResult.Ended(outcome(kind, in, Outcome.OfWrite.class));
-          };
-        });
+    return read(reply, in -> writeEnd(in.get(), in));
+  }
+
+  static WriteResult writeEnd(byte kind, ByteBuffer in) {
+    return switch (kind) {
+      case NOT_LEADER -> new WriteResult.NotLeader(WireBuffer.optional(in));
+      case MOVED -> new WriteResult.KeyNotInShard();
+      default -> new WriteResult.Ended(outcome(kind, in, Outcome.OfWrite.class));
+    };
   }
 
   static ShardRead read(byte[] reply) {
@@ -323,6 +329,14 @@ public final class ReplyCodec {
         covered, version, WireBuffer.list(in, ReplyCodec::keyChange), rest);
   }
 
+  private static Outcome.KeysDeleted keysDeleted(ByteBuffer in) {
+    int keys = in.getInt();
+    long upToVersion = in.getLong();
+    var next = new HashedKey(WireBuffer.bytes(in));
+    return new Outcome.KeysDeleted(
+        keys, upToVersion, Optional.of(next).filter(key -> key.bytes().length > 0));
+  }
+
   private static KeyChange keyChange(ByteBuffer in) {
     byte type = in.get();
     byte[] key = WireBuffer.bytes(in);
@@ -345,7 +359,7 @@ public final class ReplyCodec {
                 : new NodeControl.SafeToStop(false, List.of(WireBuffer.text(in))));
   }
 
-  private static <T> T read(byte[] reply, Function<ByteBuffer, T> shape) {
+  static <T> T read(byte[] reply, Function<ByteBuffer, T> shape) {
     return WireBuffer.read(reply, "an answer", VERSION, shape);
   }
 
@@ -371,7 +385,7 @@ public final class ReplyCodec {
     return new ShardScan.Rows(covered, rows, rest);
   }
 
-  private static WireBuffer begin(int kind) {
+  static WireBuffer begin(int kind) {
     return new WireBuffer().u8(VERSION).u8(kind);
   }
 
@@ -448,6 +462,7 @@ public final class ReplyCodec {
       case 38 -> new Outcome.Finished(WireBuffer.hashes(in));
       case 39 -> new Outcome.PartlyOwned(WireBuffer.hashes(in));
       case 40 -> new Outcome.MayDeadlock();
+      case KEYS_DELETED -> keysDeleted(in);
       case BUSY_AT_LIMIT -> new Outcome.Busy(Limit.ofNumber(in.get()));
       default -> throw new IllegalArgumentException("answer " + kind + ": from a newer version");
     };

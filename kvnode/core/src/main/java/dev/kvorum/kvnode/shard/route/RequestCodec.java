@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Changes;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.FindRecord;
+import dev.kvorum.kvnode.shard.route.ForwardedRequest.Line;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Read;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Reads;
 import dev.kvorum.kvnode.shard.route.ForwardedRequest.Scan;
@@ -36,6 +37,7 @@ final class RequestCodec {
   private static final byte ALL_CHANGES = 11;
   private static final byte FIND_RECORD = 12;
   private static final byte WRITE_WITH_SHORT_WAIT = 13;
+  private static final byte LINE = 14;
 
   private RequestCodec() {}
 
@@ -67,17 +69,18 @@ final class RequestCodec {
         out.range(changes.keys()).u32(changes.rowsMax()).u32(changes.bytesMax());
       }
       case FindRecord find -> find.lookup().encode(out);
+      case Line line -> LineCodec.encode(line.request(), out);
       case StopCheck check -> out.u64(check.node());
       case Transfer transfer -> out.u64(transfer.node());
     }
     return out.done();
   }
 
-  /** Whether a request asks for changes; looks at nothing else. */
-  static boolean isForChanges(byte[] bytes) {
+  /** Whether a request asks for changes, or is one of waiters; looks at nothing else. */
+  static boolean mayWait(byte[] bytes) {
     return bytes.length > 1
         && bytes[0] == VERSION
-        && (bytes[1] == CHANGES || bytes[1] == ALL_CHANGES);
+        && (bytes[1] == CHANGES || bytes[1] == ALL_CHANGES || bytes[1] == LINE);
   }
 
   /** Throws {@link IllegalArgumentException} for bytes that are no request. */
@@ -109,6 +112,7 @@ final class RequestCodec {
               remaining,
               ScanRequest.decode(in, true));
       case FIND_RECORD -> new FindRecord(shard, remaining, RecordLookup.decode(in));
+      case LINE -> new Line(shard, remaining, LineCodec.request(in));
       case 4 -> new StopCheck(shard, remaining, in.getLong());
       case 5 -> new Transfer(shard, remaining, in.getLong());
       case CHANGES, ALL_CHANGES ->
@@ -140,6 +144,7 @@ final class RequestCodec {
       case Scan scan when scan.shards().size() > 1 -> SCAN_GROUP;
       case Scan scan -> scan.request().projection().isAll() ? 3 : PROJECTED_SCAN;
       case FindRecord _ -> FIND_RECORD;
+      case Line _ -> LINE;
       case StopCheck _ -> 4;
       case Transfer _ -> 5;
       case Changes changes ->

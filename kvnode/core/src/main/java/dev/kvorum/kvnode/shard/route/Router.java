@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.entry.DeleteKeys;
 import dev.kvorum.kvnode.shard.machine.entry.FillPage;
 import dev.kvorum.kvnode.shard.machine.entry.StepCodec;
 import dev.kvorum.kvnode.shard.machine.entry.TimeCommand;
@@ -28,7 +29,9 @@ import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
+import dev.kvorum.kvnode.shard.replica.line.Awaited;
 import dev.kvorum.kvnode.shard.route.WriteRequest.Repeat;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -45,9 +48,13 @@ import java.util.function.Supplier;
 /** Finds the shard of a key and a replica that can serve it, and retries within the deadline. */
 public final class Router implements KeyValueStore {
 
+  /** Waiters that have lost their places sleep at most so long until their shard has a leader. */
+  private static final long ELECTION_NANOS = Duration.ofSeconds(5).toNanos();
+
   private final ClusterMap map;
   private final ReplicaSelector replicas;
   private final NodeWriters writers;
+  private final NodeWaiters waiters;
   private final Executor threads;
   private final DeadlineWatch watch;
   private final RequestRetry.Shared shared;
@@ -70,6 +77,7 @@ public final class Router implements KeyValueStore {
     map = node.map();
     replicas = new ReplicaSelector(node, isSilent, watch);
     writers = new NodeWriters(map, replicas, runId);
+    waiters = new NodeWaiters(runId, node.clock(), threads);
     this.threads = threads;
     this.watch = watch;
     shared =
@@ -172,27 +180,41 @@ public final class Router implements KeyValueStore {
   public Outcome.OfRead read(
       String keyspace, byte[] key, Consistency consistency, long deadlineNanos) {
     Outcome.OfRead outcome =
-        RequestRetry.ofKey(shared, keyspace, PartitionKey.hash(key))
-            .run(
-                new ReadRequest(
-                    (replica, until) -> replica.read(key, consistency, until),
-                    replicas,
-                    () -> notFound(keyspace)),
-                deadlineNanos);
+        read(
+            shared,
+            keyspace,
+            PartitionKey.hash(key),
+            (replica, until) -> replica.read(key, consistency, until),
+            deadlineNanos);
     return isClosed(keyspace, outcome) ? new Outcome.KeyspaceNotReady() : outcome;
+  }
+
+  private Outcome.OfRead read(
+      RequestRetry.Shared retries,
+      String keyspace,
+      int hash,
+      ReadRequest.Read read,
+      long deadlineNanos) {
+    return RequestRetry.ofKey(retries, keyspace, hash)
+        .run(new ReadRequest(read, replicas, () -> notFound(keyspace)), deadlineNanos);
   }
 
   /**
    * The positions of the writes that need no room for a record; none if the shard doesn't answer.
    */
   public BitSet recordedWrites(String keyspace, RecordLookup lookup, long deadlineNanos) {
-    var request =
-        new ReadRequest(
-            (replica, until) -> replica.find(lookup, until), replicas, () -> notFound(keyspace));
-    return RequestRetry.ofKey(uncounted, keyspace, lookup.hash()).run(request, deadlineNanos)
-            instanceof Outcome.Found found
+    return find(keyspace, lookup, deadlineNanos) instanceof Outcome.Found found
         ? BitSet.valueOf(found.value())
         : new BitSet();
+  }
+
+  private Outcome.OfRead find(String keyspace, RecordLookup lookup, long deadlineNanos) {
+    return read(
+        uncounted,
+        keyspace,
+        lookup.hash(),
+        (replica, until) -> replica.find(lookup, until),
+        deadlineNanos);
   }
 
   @Override
@@ -217,6 +239,23 @@ public final class Router implements KeyValueStore {
   }
 
   @Override
+  public Outcome.OfWrite deleteKeys(String keyspace, DeleteKeys command, long deadlineNanos) {
+    if (!map.allows(FeatureLevel.DELETIONS_IN_SHARDS)) {
+      return notAllowed(FeatureLevel.DELETIONS_IN_SHARDS);
+    }
+    var request =
+        new WriteRequest(
+            command::encode,
+            PendingWrite.DiskSpace.FREED,
+            Repeat.NEVER,
+            replicas,
+            () -> notFound(keyspace));
+    request.setPatience(LockPatience.SHORT);
+    return RequestRetry.ofKey(shared, keyspace, (int) command.hashes().from())
+        .run(request, deadlineNanos);
+  }
+
+  @Override
   public ScanResult scan(String keyspace, ScanRequest request, long deadlineNanos) {
     var page =
         new PageRequest(shared.owners(), replicas, threads, request, () -> notFound(keyspace));
@@ -231,6 +270,68 @@ public final class Router implements KeyValueStore {
     return result instanceof ChangesResult.Refused(Outcome.Refusal why) && isClosed(keyspace, why)
         ? new ChangesResult.Refused(new Outcome.KeyspaceNotReady())
         : result;
+  }
+
+  @Override
+  public JoinResult join(
+      String keyspace,
+      Awaited awaited,
+      Optional<RecordLookup> repeat,
+      long endNanos,
+      long deadlineNanos) {
+    if (!map.allows(FeatureLevel.WAITS)) {
+      return new JoinResult.Refused(notAllowed(FeatureLevel.WAITS));
+    }
+    LinePlace place = waiters.newPlace(awaited);
+    var request =
+        new JoinRequest(
+            waiters,
+            place,
+            endNanos,
+            replicas,
+            () -> awaitLeader(keyspace, awaited.key()),
+            () -> notFound(keyspace));
+    Optional<Outcome.Refusal> refusal = Optional.of(new Outcome.NoLeader());
+    try {
+      refusal =
+          RequestRetry.ofKey(shared, keyspace, PartitionKey.hash(awaited.key()))
+              .run(request, deadlineNanos)
+              .or(
+                  () ->
+                      repeat.flatMap(
+                          lookup -> callIfRepeat(keyspace, place, lookup, deadlineNanos)));
+    } finally {
+      refusal.ifPresent(_ -> place.close());
+    }
+    return refusal
+        .<JoinResult>map(
+            why ->
+                new JoinResult.Refused(
+                    isClosed(keyspace, why) ? new Outcome.KeyspaceNotReady() : why))
+        .orElse(place);
+  }
+
+  /** Returns a refusal if the shard doesn't tell whether the put is a repeat. */
+  private Optional<Outcome.Refusal> callIfRepeat(
+      String keyspace, LinePlace place, RecordLookup lookup, long deadlineNanos) {
+    if (place.isCalled()) {
+      return Optional.empty();
+    }
+    Outcome.OfRead records = find(keyspace, lookup, deadlineNanos);
+    if (records instanceof Outcome.Found found && found.value().length > 0) {
+      place.call();
+    }
+    return records instanceof Outcome.Refusal why ? Optional.of(why) : Optional.empty();
+  }
+
+  private void awaitLeader(String keyspace, byte[] key) {
+    var _ =
+        read(
+            uncounted,
+            keyspace,
+            PartitionKey.hash(key),
+            (replica, until) -> replica.read(key, Consistency.LINEARIZABLE, until),
+            shared.clock().nanos() + ELECTION_NANOS);
   }
 
   @Override

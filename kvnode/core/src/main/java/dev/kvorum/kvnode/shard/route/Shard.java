@@ -9,6 +9,8 @@ import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.shard.replica.LockPatience;
 import dev.kvorum.kvnode.shard.replica.PendingWrite;
+import dev.kvorum.kvnode.shard.replica.line.LineReply;
+import dev.kvorum.kvnode.shard.replica.line.LineRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -51,4 +53,11 @@ public sealed interface Shard permits LocalShard, RemoteShard {
 
   /** Is linearizable. */
   ShardRead find(RecordLookup lookup, long deadlineNanos);
+
+  /**
+   * Sends a request of waiters to the leader, and returns at once.
+   *
+   * @param end is called once, on any thread; must not block
+   */
+  void send(LineRequest request, long deadlineNanos, Consumer<LineReply> end);
 }

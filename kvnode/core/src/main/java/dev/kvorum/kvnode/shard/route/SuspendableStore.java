@@ -2,8 +2,10 @@ package dev.kvorum.kvnode.shard.route;
 
 import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.fair.Requester;
+import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.entry.DeleteKeys;
 import dev.kvorum.kvnode.shard.machine.query.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.query.Consistency;
 import dev.kvorum.kvnode.shard.machine.query.ScanRequest;
@@ -11,6 +13,7 @@ import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
+import dev.kvorum.kvnode.shard.replica.line.Awaited;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -108,6 +111,12 @@ public record SuspendableStore(
   }
 
   @Override
+  public Outcome.OfWrite deleteKeys(String keyspace, DeleteKeys command, long deadlineNanos) {
+    return refusalOfWrite(keyspace, deadlineNanos)
+        .orElseGet(() -> afterWrite(store.deleteKeys(keyspace, command, deadlineNanos)));
+  }
+
+  @Override
   public ScanResult scan(String keyspace, ScanRequest request, long deadlineNanos) {
     return unlessSuspended(
         keyspace,
@@ -133,6 +142,18 @@ public record SuspendableStore(
     }
     T result = request.get();
     return suspended.getAsBoolean() ? refused : result;
+  }
+
+  @Override
+  public JoinResult join(
+      String keyspace,
+      Awaited awaited,
+      Optional<RecordLookup> repeat,
+      long endNanos,
+      long deadlineNanos) {
+    return refuses(keyspace, deadlineNanos)
+        ? new JoinResult.Refused(new Outcome.NotAMember())
+        : store.join(keyspace, awaited, repeat, endNanos, deadlineNanos);
   }
 
   @Override

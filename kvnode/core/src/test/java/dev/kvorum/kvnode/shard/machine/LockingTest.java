@@ -36,6 +36,7 @@ import dev.kvorum.kvnode.shard.machine.command.TransactionStep.Forget;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep.Prepare;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep.Resolve;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.entry.DeleteKeys;
 import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
 import dev.kvorum.kvnode.shard.machine.entry.StepCodec;
 import dev.kvorum.kvnode.shard.machine.format.EngineKeys;
@@ -127,6 +128,23 @@ class LockingTest {
     machine.reload();
     assertTrue(machine.transactions().isEmpty());
     assertEquals(0, machine.footprint().idempotencyBytes());
+  }
+
+  @Test
+  void theDeletionOfARangeStopsAtALockedKey() { // safety rule A21
+    log.applyAll(put("a", "1"), put("b", "1"), put("c", "1", 500));
+    Prepare prepare = prepare(1, put("b", "2"));
+    log.apply(prepare);
+    assertEquals(LOCKED, deleteKeys(KeyRange.ALL));
+    log.apply(finish(prepare, Tickets.NONE));
+    log.passMillis(1_000);
+    assertEquals(new Outcome.KeysDeleted(2, 9, Optional.empty()), deleteKeys(KeyRange.ALL));
+    assertEquals(List.of(), scanned());
+  }
+
+  private Outcome deleteKeys(KeyRange range) {
+    byte[] command = new DeleteKeys(HashRange.ALL, range, 9, 10).encode();
+    return ScriptedLog.apply(machine, List.of(log.append(command))).getFirst();
   }
 
   @Test

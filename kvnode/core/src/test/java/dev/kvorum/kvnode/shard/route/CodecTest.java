@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.GoldenFiles;
 import dev.kvorum.kvnode.engine.Cursor;
 import dev.kvorum.kvnode.engine.Direction;
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.HashedKey;
 import dev.kvorum.kvnode.engine.KeyRange;
 import dev.kvorum.kvnode.engine.View;
 import dev.kvorum.kvnode.engine.memory.MemoryStore;
@@ -33,6 +34,7 @@ import dev.kvorum.kvnode.shard.machine.command.WriterId;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
 import dev.kvorum.kvnode.shard.machine.entry.ChildShard;
 import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.entry.DeleteKeys;
 import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
 import dev.kvorum.kvnode.shard.machine.entry.ShardCommandCodec;
 import dev.kvorum.kvnode.shard.machine.format.Counters;
@@ -96,6 +98,13 @@ class CodecTest {
         assertArrayEquals(sample, kind.reread().apply(sample), kind.name());
       }
     }
+  }
+
+  @Test
+  void theDeletionOfARangeIsAsItWas() {
+    byte[] command = new DeleteKeys(HashRange.ALL, KeyRange.prefix(bytes("a/")), 77, 2048).encode();
+    GoldenFiles.SHARD.check("delete-keys-command.hex", command);
+    assertArrayEquals(command, ((DeleteKeys) CommandCodec.decodeStamped(command)).encode());
   }
 
   @Test
@@ -262,6 +271,18 @@ class CodecTest {
             writerRecords(List.of(limitedAdds())),
             bytes -> WriterRecord.decode(bytes).encode()),
         new Kind("kept-ttl-command", DeadlineSamples.keepingPuts(), CodecTest::commandAgain),
+        new Kind(
+            "line-request",
+            LineSamples.requests(),
+            bytes -> RequestCodec.encode(RequestCodec.decode(bytes))),
+        new Kind(
+            "line-reply", LineSamples.replies(), bytes -> LineCodec.encode(LineCodec.reply(bytes))),
+        new Kind(
+            "deleted-keys-reply",
+            Stream.of(Optional.of(new HashedKey(bytes("next"))), Optional.<HashedKey>empty())
+                .map(next -> ReplyCodec.encode(new Outcome.KeysDeleted(3, 77, next)))
+                .toList(),
+            bytes -> ReplyCodec.encode(ReplyCodec.writeEnd(bytes))),
         new Kind("dedupe", dedupeRecords(), bytes -> DedupeRecord.decode(bytes).encode()),
         new Kind(
             "counters",

@@ -22,7 +22,7 @@ class RangeDeletionTest {
           return new ScanResult.Refused(new Outcome.NoLeader());
         };
     var result =
-        new RangeDeletion(null, pages, Runnable::run, Clock.SYSTEM, 10)
+        new RangeDeletion(null, pages, () -> true, Runnable::run, Clock.SYSTEM, 10)
             .run("shop", KeyRange.ALL, deadline);
     assertEquals(new RangeDeletion.Refused(new Outcome.NoLeader()), result);
     assertTrue(given.get() - deadline >= 0);

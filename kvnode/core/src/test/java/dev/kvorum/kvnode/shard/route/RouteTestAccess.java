@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.route;
 
+import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.shard.machine.command.TransactionStep;
@@ -10,6 +11,7 @@ import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ShardRead;
 import dev.kvorum.kvnode.shard.replica.RaftReplica;
+import dev.kvorum.kvnode.shard.replica.line.Awaited;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -90,5 +92,10 @@ public final class RouteTestAccess {
     return request.length > 1
         && request[0] == 1
         && (request[1] == 3 || request[1] == 7 || request[1] == 10);
+  }
+
+  /** A place in no line, whose waiter waits until its time is over. */
+  public static LinePlace placeThatIsNeverCalled(Awaited awaited) {
+    return new NodeWaiters(1, Clock.SYSTEM, Runnable::run).newPlace(awaited);
   }
 }

@@ -13,7 +13,7 @@ import dev.kvorum.kvnode.shard.machine.KeyValueMachine;
 import dev.kvorum.kvnode.shard.machine.MetaMachine;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
-import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.entry.DeleteKeys;
 import dev.kvorum.kvnode.shard.machine.entry.FillPage;
 import dev.kvorum.kvnode.shard.machine.entry.LogCommand;
 import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
@@ -97,7 +97,7 @@ public record CheckedStateMachine(
     }
     return switch (LogCommand.of(entry)) {
       case ShardCommand _, LogCommand.Expire _, TimeCommand _, FillPage _ -> true;
-      case LogCommand.OfRaft _, LogCommand.Proposed _, LogCommand.Load _ -> false;
+      case LogCommand.OfRaft _, LogCommand.Proposed _, LogCommand.Load _, DeleteKeys _ -> false;
     };
   }
 
@@ -131,7 +131,7 @@ public record CheckedStateMachine(
     return switch (entry.kind()) {
       case NOOP, MEMBERSHIP, SHARD -> FeatureLevel.OLDEST;
       case COMMAND ->
-          machine.keyValues().isPresent() && !CommandCodec.isProposal(entry.data())
+          machine.keyValues().isPresent() && LogCommand.of(entry) instanceof LogCommand.Expire
               ? FeatureLevel.OLDEST // a leader's own
               : machine.featureLevel(entry.data());
     };

@@ -5,6 +5,8 @@ import dev.kvorum.kvnode.raft.EntryKind;
 import dev.kvorum.kvnode.raft.LogPosition;
 import dev.kvorum.kvnode.raft.RaftStatus;
 import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
+import dev.kvorum.kvnode.shard.machine.entry.DeleteKeys;
+import dev.kvorum.kvnode.shard.machine.entry.LogCommand;
 import dev.kvorum.kvnode.shard.machine.entry.StepCodec;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
@@ -246,6 +248,9 @@ public final class GroupHistory {
     SimFailure.check(!termFalls, "terms don't fall in a log", shard, entry.index());
     log.add(seen);
     runTotals.count("entries committed");
+    if (end instanceof WriteResult.Ended(Outcome.KeysDeleted deleted)) {
+      keys.deletedInShard((DeleteKeys) LogCommand.of(entry), deleted);
+    }
     if (end instanceof WriteResult.Ended(Outcome.OfWrite outcome)
         && entry.kind() == EntryKind.COMMAND
         && shard > 0

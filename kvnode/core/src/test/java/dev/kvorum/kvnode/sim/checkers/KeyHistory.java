@@ -1,23 +1,30 @@
 package dev.kvorum.kvnode.sim.checkers;
 
 import dev.kvorum.kvnode.backup.CutShard;
+import dev.kvorum.kvnode.engine.HashedKey;
+import dev.kvorum.kvnode.engine.KeyRange;
+import dev.kvorum.kvnode.meta.shards.PartitionKey;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.command.WriterRequest;
+import dev.kvorum.kvnode.shard.machine.entry.DeleteKeys;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.RunTotals;
 import dev.kvorum.kvnode.sim.SimFailure;
 import dev.kvorum.kvnode.sim.checkers.KeyChanges.Change;
 import dev.kvorum.kvnode.sim.clients.LockClient;
+import dev.kvorum.kvnode.sim.clients.RangeKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The invariants of the keys' history, whichever shards own them over time. */
@@ -35,6 +42,7 @@ public final class KeyHistory {
   private final Map<Long, Long> lastSteps = new HashMap<>();
 
   private final Map<Long, Map<Long, Long>> stepsAtLastHold = new HashMap<>();
+  private final Set<String> deletedInShards = new HashSet<>();
   private final KeyChanges keyChanges = new KeyChanges();
 
   /** The highest version of a key that was acknowledged by a time. */
@@ -197,6 +205,44 @@ public final class KeyHistory {
           Outcome.Refusal _ ->
           throw new SimFailure("no applied write ends like this: " + outcome);
     }
+  }
+
+  /**
+   * A shard has applied the deletion of a range for the first time. The model says which keys that
+   * must have deleted, and gives each deletion the lowest version that it can have.
+   */
+  void deletedInShard(DeleteKeys command, Outcome.KeysDeleted outcome) {
+    if (!RangeKeys.has(command.range().start())) {
+      return; // of a directed test
+    }
+    var seen =
+        new KeyRange(
+            command.range().start(),
+            outcome.next().map(HashedKey::bytes).orElse(command.range().end()));
+    int expected = 0;
+    for (String key : RangeKeys.ALL) {
+      byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+      Change last = latest(key).orElse(new Change(0, false));
+      if (seen.contains(bytes)
+          && command.hashes().contains(PartitionKey.hash(bytes))
+          && last.present()
+          && last.version() <= command.upToVersion()) {
+        expected++;
+        keyChanges.add(key, new Change(last.version() + 1, false));
+        deletedInShards.add(key + "@" + last.version());
+        runTotals.count("keys deleted in their shards");
+      }
+    }
+    SimFailure.check(
+        expected == outcome.keys(),
+        "a shard deletes the keys that are older than the deletion",
+        expected,
+        outcome.keys());
+  }
+
+  /** Whether a shard has deleted this version of a key as part of a range. */
+  public boolean wasDeletedInShard(String keyAtVersion) {
+    return deletedInShards.contains(keyAtVersion);
   }
 
   /** The writers of these keys are nodes without a replica of the shard. */

@@ -5,17 +5,23 @@ import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import dev.kvorum.client.lock.LeaseTimer;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
+import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
+import dev.kvorum.kvnode.shard.machine.command.RequestId;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.SimContext;
 import dev.kvorum.kvnode.sim.SimFailure;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Takes locks, which are keys with a TTL, holds each for a while, and releases it or forgets it.
@@ -70,6 +76,7 @@ public final class LockClient {
   private final WriteSender sender;
   private final Locks locks;
   private final SplittableRandom random;
+  private Optional<WaitSender> waits = Optional.empty();
   private boolean stopped;
 
   public LockClient(SimContext context, WriteSender sender, Locks locks, SplittableRandom random) {
@@ -77,6 +84,12 @@ public final class LockClient {
     this.sender = sender;
     this.locks = locks;
     this.random = random;
+  }
+
+  /** From now on it waits in line for its locks. */
+  public LockClient waitingBy(WaitSender sender) {
+    waits = Optional.of(sender);
+    return this;
   }
 
   /** Whether a key is a lock, whose history only these clients check. */
@@ -111,6 +124,10 @@ public final class LockClient {
             OptionalLong.of(TTL_NANOS / MILLI),
             new Condition.Absent(),
             Optional.empty());
+    if (waits.isPresent()) {
+      waitFor(lock, put, timer);
+      return;
+    }
     sender.write(
         put,
         outcome -> {
@@ -127,6 +144,76 @@ public final class LockClient {
             begin();
           }
         });
+  }
+
+  /**
+   * Half of the puts have an idempotency key. Some clients go, and some send a copy to another node
+   * meanwhile: all copies must have the same outcome (safety rule W3).
+   */
+  private void waitFor(String lock, Command.Put plain, LeaseTimer timer) {
+    var put =
+        (Command.Put)
+            plain.with(
+                Optional.<RequestId>of(
+                        new IdempotencyKey(SimClient.bytes("wait " + random.nextLong())))
+                    .filter(_ -> random.nextBoolean()));
+    List<Outcome.OfWrite> outcomes = new ArrayList<>();
+    boolean[] hasGoneOn = new boolean[1];
+    Consumer<Outcome.OfWrite> end =
+        outcome -> {
+          if (outcome instanceof Outcome.Created || outcome instanceof Outcome.PreconditionFailed) {
+            outcomes.add(outcome);
+            SimFailure.check(
+                outcome.equals(outcomes.getFirst()), "a wait takes effect once", outcomes);
+          }
+          if (!hasGoneOn[0]) {
+            hasGoneOn[0] = true;
+            afterWait(lock, outcome, timer);
+          }
+        };
+    long waitNanos = random.nextLong(2 * TTL_NANOS);
+    Supplier<Optional<WaitSender.Sent>> send =
+        () -> waits.orElseThrow().send(waitNanos, wait -> wait.put(put, 0), end);
+    Optional<WaitSender.Sent> sent = send.get();
+    if (put.isRepeatable()) {
+      context.events().after(random.nextLong(TTL_NANOS), send::get);
+    }
+    context
+        .events()
+        .after(
+            random.nextLong(4 * TTL_NANOS),
+            () -> {
+              sent.ifPresent(WaitSender.Sent::leave);
+              end.accept(new Outcome.Unknown());
+            });
+  }
+
+  /** The lock may have been taken at any time of the wait, so a renewal begins its time. */
+  private void afterWait(String lock, Outcome.OfWrite outcome, LeaseTimer timer) {
+    if (!(outcome instanceof Outcome.Created(long token))) {
+      begin();
+      return;
+    }
+    long asked = context.now();
+    timer.sending();
+    sender.write(
+        touch(lock, token),
+        renewal -> {
+          if (renewal instanceof Outcome.Replaced && context.now() < guaranteedUntil(asked)) {
+            locks.timersOf(lock).put(token, timer);
+            granted(lock, timer);
+            taken(lock, token, asked);
+            context.totals().count("locks taken after a wait");
+            hold(lock, token);
+          } else {
+            begin();
+          }
+        });
+  }
+
+  private static Command.Touch touch(String lock, long token) {
+    return new Command.Touch(
+        SimClient.bytes(lock), TTL_NANOS / MILLI, new Condition.VersionIs(token), Optional.empty());
   }
 
   /** Checks that only the newest holder of a lock relies on it (safety rule A15). */
@@ -179,14 +266,8 @@ public final class LockClient {
     long asked = context.now();
     LeaseTimer timer = locks.timersOf(lock).get(token);
     timer.sending();
-    var touch =
-        new Command.Touch(
-            SimClient.bytes(lock),
-            TTL_NANOS / MILLI,
-            new Condition.VersionIs(token),
-            Optional.empty());
     sender.write(
-        touch,
+        touch(lock, token),
         outcome -> {
           switch (outcome) {
             case Outcome.Replaced(long version) -> {

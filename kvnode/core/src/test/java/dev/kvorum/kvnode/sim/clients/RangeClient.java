@@ -94,7 +94,13 @@ public final class RangeClient {
     RangeDeletion.Pages pages =
         (keyspace, request, until) -> remember(store.scan(keyspace, request, until), range);
     RangeDeletion.Result result =
-        new RangeDeletion(store, pages, node.requestThreads(), node.clock(), random.nextInt(1, 10))
+        new RangeDeletion(
+                store,
+                pages,
+                () -> true,
+                node.requestThreads(),
+                node.clock(),
+                random.nextInt(1, 10))
             .run(
                 ClusterState.DEFAULT_KEYSPACE,
                 range,
@@ -131,7 +137,9 @@ public final class RangeClient {
           applied++;
           String deleted = key + "@" + changes.get(i - 1).version();
           SimFailure.check(
-              seen.contains(deleted), "a write after the scan of a range deletion stays", deleted);
+              seen.contains(deleted) || context.history().keys().wasDeletedInShard(deleted),
+              "a write after the scan of a range deletion stays",
+              deleted);
         }
       }
     }

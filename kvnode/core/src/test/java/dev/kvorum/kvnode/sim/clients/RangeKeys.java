@@ -16,7 +16,7 @@ public record RangeKeys(KeyHistory history) {
 
   private static final String ROOT = "range/";
 
-  static final List<String> ALL =
+  public static final List<String> ALL =
       Stream.of(
               "a", "a/1", "a/2", "a/x/1", "a/x/2", "b", "c/1", "c/2", "{t", "{t}/1", "{t}/2",
               "{u}/1", "{}/1", "{}/2")

@@ -16,6 +16,7 @@ import static dev.kvorum.kvnode.sim.Scenario.Kind.TRANSACTED;
 
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.world.SimFaults;
+import java.lang.classfile.CodeBuilder;
 import java.util.List;
 
 /**
@@ -534,6 +535,30 @@ public enum Mutant {
 
   /** A request that has timed out stays in line, and nobody releases what it gets later. */
   STAYS_IN_LINE(SHARED, SharingMutations.staysInLine()),
+
+  /** A line isn't told that its key has changed (safety rule W2). */
+  LINES_MISS_WRITES(WaitMutations.missesWrites()),
+  /** A line stays in a shard that has given its key away (safety rule W2). */
+  KEEPS_OUTDATED_LINES(RESHAPED, WaitMutations.keepsOutdatedLines()),
+  /** Each waiter of a dead node gets a turn of its own (safety rule W2). */
+  KEEPS_THE_WAITERS_OF_DEAD_NODES(WaitMutations.keepsSilentNodes()),
+  /** A waiter doesn't join again when its leader is gone (safety rule W2). */
+  SLEEPS_ON_WITHOUT_A_PLACE(WaitMutations.sleepsOnWithoutAPlace()),
+  /** A repeat waits for the lock that its first copy has taken (safety rule W3). */
+  LETS_A_REPEAT_WAIT(WaitMutations.letsARepeatWait()),
+  /** A line never leaves its key free for clients that poll. */
+  LEAVES_POLLERS_NO_GAP(WaitMutations.leavesNoGap()),
+  /** A shard deletes keys that were written after the deletion began (safety rule A21). */
+  DELETES_NEW_KEYS_OF_A_RANGE(
+      COUNTED, Mutation.returns("shard.machine.RangeProcessor", "isCovered", true)),
+  /** A shard deletes keys that a transaction has locked (safety rule A21). */
+  DELETES_A_RANGE_PAST_LOCKS(
+      COUNTED,
+      Mutation.skips(
+          "shard.machine.RangeProcessor",
+          "apply",
+          "shard.machine.LockTable.isEmpty",
+          CodeBuilder::iconst_1)),
 
   /** Disks report a force as done, but do nothing. */
   DISKS_LIE(SimFaults.Honesty.LYING),

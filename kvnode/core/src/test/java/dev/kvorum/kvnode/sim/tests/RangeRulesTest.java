@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -92,7 +93,7 @@ class RangeRulesTest {
     long deleted = 0;
     for (Optional<KeyRange> rest = Optional.of(KeyRange.ALL); rest.isPresent(); ) {
       var part = assertInstanceOf(RangeDeletion.Deleted.class, delete(rest.get(), 0));
-      assertTrue(part.keys() > 0 && part.keys() < keys.size());
+      assertTrue(part.keys() > 0 && (part.keys() < keys.size() || setup.mode() == Mode.RAFT));
       deleted += part.keys();
       rest = part.rest();
     }
@@ -116,11 +117,70 @@ class RangeRulesTest {
                         store.write(name, put(written, OptionalLong.empty()), until));
                     return page;
                   };
-              return new RangeDeletion(store, pages, node.requestThreads(), node.clock(), 1000)
+              return new RangeDeletion(
+                      store, pages, () -> true, node.requestThreads(), node.clock(), 1000)
                   .run(keyspace, KeyRange.ALL, until);
             });
     assertEquals(new RangeDeletion.Deleted(keys.size() - 1, Optional.empty()), result);
     keys.retainAll(List.of(written));
+    assertListing("", "", Direction.FORWARD);
+  }
+
+  @Test
+  void aKeyThatIsWrittenWhileItsShardDeletesStays() {
+    begin(new Setup(Mode.RAFT, EngineKind.MEMORY));
+    SimNode node = cluster.node(0);
+    String written = keys.last();
+    int[] checks = {0};
+    RangeDeletion.Result result =
+        cluster.ask(
+            node,
+            (store, until) -> {
+              BooleanSupplier writesAfterTheFirstRound =
+                  () ->
+                      ++checks[0] != 2
+                          || store.write(keyspace, put(written, OptionalLong.empty()), until)
+                              instanceof Outcome.Replaced;
+              return new RangeDeletion(
+                      store,
+                      store::scan,
+                      writesAfterTheFirstRound,
+                      node.requestThreads(),
+                      node.clock(),
+                      7)
+                  .run(keyspace, KeyRange.ALL, until);
+            });
+    assertEquals(new RangeDeletion.Deleted(keys.size() - 1, Optional.empty()), result);
+    assertEquals(2, checks[0], "no further page was read");
+    keys.retainAll(List.of(written));
+    assertListing("", "", Direction.FORWARD);
+  }
+
+  @Test
+  void aDeletionGoesOnPageByPageAfterASplit() {
+    begin(new Setup(Mode.RAFT, EngineKind.MEMORY));
+    SimNode node = cluster.node(0);
+    int[] checks = {0};
+    BooleanSupplier awaitsTheSplit =
+        () -> {
+          while (checks[0] == 1 && cluster.shards().size() == 3) {
+            node.clock().sleepNanos(this, EventQueue.SECOND);
+          }
+          return ++checks[0] > 0;
+        };
+    List<RangeDeletion.Result> results =
+        cluster.begin(
+            node,
+            (store, until) ->
+                new RangeDeletion(
+                        store, store::scan, awaitsTheSplit, node.requestThreads(), node.clock(), 7)
+                    .run(keyspace, KeyRange.ALL, until + 60 * EventQueue.SECOND));
+    cluster.pass(1_000);
+    cluster.reshard(4);
+    cluster.until("it ends", () -> !results.isEmpty());
+    assertEquals(List.of(new RangeDeletion.Deleted(keys.size(), Optional.empty())), results);
+    assertTrue(checks[0] > 2);
+    keys.clear();
     assertListing("", "", Direction.FORWARD);
   }
 
@@ -202,7 +262,8 @@ class RangeRulesTest {
     return cluster.ask(
         node,
         (store, _) ->
-            new RangeDeletion(store, store::scan, node.requestThreads(), node.clock(), 7)
+            new RangeDeletion(
+                    store, store::scan, () -> true, node.requestThreads(), node.clock(), 7)
                 .run(keyspace, range, node.clock().nanos() + nanos));
   }
 

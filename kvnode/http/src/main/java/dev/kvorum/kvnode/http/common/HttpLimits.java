@@ -35,7 +35,7 @@ public record HttpLimits(
 
     public static Concurrency of(HeapBudget heap) {
       int share = Math.clamp(heap.account(HeapShare.REQUESTS).limitBytes(), 1, Integer.MAX_VALUE);
-      return new Concurrency(10_000, 2_048, share / 5);
+      return new Concurrency(12_000, 2_048, share / 5);
     }
   }
 

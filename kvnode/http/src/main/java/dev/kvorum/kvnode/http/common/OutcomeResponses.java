@@ -164,7 +164,7 @@ public final class OutcomeResponses {
       case Outcome.NeedsRaft(String keyspace) ->
           problem(
               ProblemType.NEEDS_RAFT,
-              "Keyspace %s is leaderless: it has no leader to order writes, which conditions, idempotency keys, writers, a TTL, adds, atomic batches, snapshots, watches and locks need. Leave these out, or use a keyspace with mode raft."
+              "Keyspace %s is leaderless: it has no leader to order writes, which conditions, idempotency keys, writers, a TTL, adds, atomic batches, snapshots, watches, waits and locks need. Leave these out, or use a keyspace with mode raft."
                   .formatted(keyspace));
       case Outcome.NoQuorum noQuorum -> noQuorum(noQuorum);
       case Outcome.MemoryFull() -> MEMORY_FULL;

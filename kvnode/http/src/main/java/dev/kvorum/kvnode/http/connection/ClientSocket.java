@@ -8,7 +8,10 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of a client's connection, with or without TLS. For the connection's thread. */
+/**
+ * The bytes of a client's connection, with or without TLS. One thread may read while another
+ * writes.
+ */
 public sealed interface ClientSocket permits ClientSocket.Plain, TlsClientSocket {
 
   /** Comes before the first request. Returns false if the connection can't be used. */

@@ -202,7 +202,7 @@ public final class Connections implements ServerConnectionSelector {
     return inFlight.get();
   }
 
-  /** Those in flight that are no watches. */
+  /** Those in flight that are no watches, and wait for no key. */
   public int requests() {
     return inFlight.get() - watches.get();
   }

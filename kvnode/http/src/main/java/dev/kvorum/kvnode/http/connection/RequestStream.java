@@ -5,6 +5,7 @@ import io.helidon.common.buffers.DataReader;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,14 @@ final class RequestStream {
 
     /** More bytes of a request that has begun. */
     byte @Nullable [] awaitMore();
+
+    /**
+     * Begins to read the next bytes on another thread. Returns the condition that the stream has
+     * ended instead, which also unparks the calling thread.
+     */
+    default BooleanSupplier watchForEnd() {
+      return () -> false;
+    }
   }
 
   /**
@@ -85,6 +94,11 @@ final class RequestStream {
   /** Whether the current request is HTTP/1.0. */
   boolean http10() {
     return http10;
+  }
+
+  /** See {@link Client#watchForEnd}. */
+  BooleanSupplier watchForEnd() {
+    return client.watchForEnd();
   }
 
   boolean hasBytesAhead() {

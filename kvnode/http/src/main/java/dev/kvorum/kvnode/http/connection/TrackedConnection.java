@@ -19,6 +19,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +84,7 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
   private @Nullable AnswerMemory answerMemory;
   private Places.@Nullable Taken requestPlace;
   private @Nullable ChangeStream watch;
+  private long asideNanos;
   private boolean discardsBody = true;
 
   /**
@@ -159,6 +162,7 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
     waitBudget = Optional.of(budget);
     answerMemory = memory;
     requestPlaces = places;
+    asideNanos = 0;
     requester = withoutTenant;
   }
 
@@ -226,6 +230,34 @@ public final class TrackedConnection implements ServerConnection, Requester.Clie
     watch = stream;
     owner.watchBegan();
     releaseRequestPlace();
+  }
+
+  /**
+   * Runs a long wait of a request whose body has been read. The request gives its place among those
+   * in flight to others, and has to be {@linkplain #admit() admitted} again. The connection ends if
+   * the client has closed it meanwhile.
+   *
+   * @param step gets the condition that the client has gone, which also unparks the thread
+   */
+  public void waitAside(Consumer<BooleanSupplier> step) {
+    long began = System.nanoTime();
+    BooleanSupplier isGone = requests.watchForEnd();
+    releaseRequestPlace();
+    owner.watchBegan();
+    try {
+      step.accept(isGone);
+    } finally {
+      owner.watchEnded();
+      asideNanos += System.nanoTime() - began;
+    }
+    if (isGone.getAsBoolean() || Thread.currentThread().isInterrupted()) {
+      throw new CloseConnectionException("the client has left while its request waited");
+    }
+  }
+
+  /** How long the current request has waited aside, which is not the node's delay. */
+  public long asideNanos() {
+    return asideNanos;
   }
 
   /**

@@ -14,7 +14,11 @@ import io.helidon.webserver.Router;
 import io.helidon.webserver.ServerConnectionException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 record TrackedContext(ConnectionContext context, RequestStream requests, DataWriter dataWriter)
     implements ConnectionContext {
+
+  private static final System.Logger LOG = System.getLogger(TrackedContext.class.getName());
 
   static TrackedContext of(
       ConnectionContext context,
@@ -57,6 +63,9 @@ record TrackedContext(ConnectionContext context, RequestStream requests, DataWri
     private final ClientStallTimer client;
     private boolean isEstablished;
 
+    /** A read can't be taken back, so the next one takes the result of this one. */
+    private @Nullable CompletableFuture<Optional<byte[]>> early;
+
     Reader(ClientSocket socket, ClientStallTimer client) {
       this.socket = socket;
       this.client = client;
@@ -82,9 +91,49 @@ record TrackedContext(ConnectionContext context, RequestStream requests, DataWri
       return read();
     }
 
+    @Override
+    public BooleanSupplier watchForEnd() {
+      CompletableFuture<Optional<byte[]>> read = early != null ? early : readOnOtherThread();
+      early = read;
+      return () -> read.isDone() && read.join().isEmpty();
+    }
+
+    private CompletableFuture<Optional<byte[]>> readOnOtherThread() {
+      Thread waiting = Thread.currentThread();
+      var read = new CompletableFuture<Optional<byte[]>>();
+      Thread.ofVirtual()
+          .name("kvorum-waiting-client")
+          .start(
+              () -> {
+                try {
+                  read.complete(Optional.ofNullable(socket.read()));
+                } catch (RuntimeException broken) {
+                  LOG.log(
+                      System.Logger.Level.DEBUG, "the connection of a waiter has broken", broken);
+                } finally {
+                  read.complete(Optional.empty());
+                  LockSupport.unpark(waiting);
+                }
+              });
+      return read;
+    }
+
+    private byte @Nullable [] next() {
+      CompletableFuture<Optional<byte[]>> begun = early;
+      if (begun == null) {
+        return socket.read();
+      }
+      early = null;
+      try {
+        return begun.get().orElse(null);
+      } catch (InterruptedException | ExecutionException e) {
+        throw new CloseConnectionException("the connection was closed", e);
+      }
+    }
+
     private byte @Nullable [] read() {
       try {
-        byte[] bytes = socket.read();
+        byte[] bytes = next();
         client.end(bytes == null ? 0 : bytes.length); // null: end of stream
         return bytes;
       } catch (UncheckedIOException e) {

@@ -55,9 +55,25 @@ public final class KvService implements Gate.Guarded {
 
   private static final String TTL_IF_NONE = "ttl-if-none";
   private static final Set<String> READ_PARAMETERS =
-      Set.of("key64", "consistency", "max-staleness", "r", "type", "timeout", "explain");
+      Set.of(
+          "key64",
+          "consistency",
+          "max-staleness",
+          "r",
+          "type",
+          WaitParameters.WAIT,
+          "timeout",
+          "explain");
   private static final Set<String> PUT_PARAMETERS =
-      Set.of("key64", "ttl", "w", "writer", "timeout", "explain");
+      Set.of(
+          "key64",
+          "ttl",
+          "w",
+          "writer",
+          WaitParameters.WAIT,
+          WaitParameters.WAITED,
+          "timeout",
+          "explain");
   private static final Set<String> PATCH_PARAMETERS =
       Set.of("key64", "add", "min", "max", "ttl", TTL_IF_NONE, "w", "writer", "timeout", "explain");
   private static final Set<String> DELETE_PARAMETERS =
@@ -68,6 +84,7 @@ public final class KvService implements Gate.Guarded {
   private final ConditionalWrites writes;
   private final HttpLimits limits;
   private final ValueMemory bodies;
+  private final WaitService waits;
   private final ScanService scans;
   private final RangeDeletionService ranges;
   private final BatchService batches;
@@ -79,9 +96,11 @@ public final class KvService implements Gate.Guarded {
       Supplier<Optional<ClusterState>> cluster,
       HttpOptions options,
       RequestMemory memory,
+      WaitService waits,
       Metrics metrics) {
     var slowRequests = new SlowRequests(options.tracing(), metrics);
-    var service = new KvService(store, cluster, options.limits(), memory, slowRequests, metrics);
+    var service =
+        new KvService(store, cluster, options.limits(), memory, waits, slowRequests, metrics);
     return new RequestTracer(service, slowRequests, options.tracing().spans(), cluster);
   }
 
@@ -90,10 +109,12 @@ public final class KvService implements Gate.Guarded {
       Supplier<Optional<ClusterState>> cluster,
       HttpLimits limits,
       RequestMemory memory,
+      WaitService waits,
       SlowRequests slowRequests,
       Metrics metrics) {
     this.store = store;
     this.cluster = cluster;
+    this.waits = waits;
     this.slowRequests = slowRequests;
     writes = new ConditionalWrites(store::write);
     this.limits = limits;
@@ -153,6 +174,19 @@ public final class KvService implements Gate.Guarded {
     Consistency consistency = RequestOptions.consistency(queryParameters, store, keyspace);
     Duration timeout = RequestOptions.timeout(queryParameters, limits);
     Optional<ValueType> type = queryParameters.text("type").map(ValueType::named);
+    Optional<WaitParameters> wait =
+        WaitParameters.ofGet(queryParameters, preconditions, consistency);
+    if (wait.isPresent()) {
+      BodyReader.discard(
+          request, limits.valueBytesMax()); // the wait reads what follows the request
+      try (var waiter = waits.admit(caller, keyspace, key, 0)) {
+        return response(
+            waiter.get(consistency, preconditions, wait.get(), timeout),
+            preconditions,
+            type,
+            request);
+      }
+    }
     long began = System.nanoTime();
     HttpResponse response =
         response(
@@ -187,6 +221,9 @@ public final class KvService implements Gate.Guarded {
     PutTtl ttl = TimeToLive.ofPut(queryParameters);
     WriteParameters options = WriteParameters.of(queryParameters, request.headers(), limits);
     ConditionalWrites writes = writesFor(keyspace, queryParameters);
+    Optional<WaitParameters> wait = WaitParameters.ofPut(queryParameters, options.preconditions());
+    Command.Put put;
+    WaitService.Waiter admitted;
     // The body is read after all other checks: a client that waits for "100 Continue" then sends
     // none in vain.
     try (var body =
@@ -195,8 +232,16 @@ public final class KvService implements Gate.Guarded {
             limits.valueBytesMax(),
             bodies,
             System.nanoTime() + WaitBudget.restNanos(options.timeout()))) {
-      var put = ttl.command(key, body.value(), options.condition(), options.requestId());
-      return write(request, writes, keyspace, put, options);
+      put = ttl.command(key, body.value(), options.condition(), options.requestId());
+      if (wait.isEmpty()) {
+        return write(request, writes, keyspace, put, options);
+      }
+      // From here the value counts as a waiter's, so that it keeps no other body waiting.
+      admitted = waits.admit(caller, keyspace, key, body.value().length);
+    }
+    try (var waiter = admitted) {
+      return OutcomeResponses.ofWrite(
+          waiter.put(put, wait.get(), options.timeout()), put, options.preconditions());
     }
   }
 

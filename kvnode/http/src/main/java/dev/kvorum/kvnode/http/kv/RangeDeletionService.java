@@ -19,7 +19,6 @@ import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.UnknownOutcomeException;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
-import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.RangeDeletion;
 import io.helidon.http.HeaderNames;
@@ -85,16 +84,11 @@ final class RangeDeletionService {
     try {
       BooleanSupplier mayGoOn =
           () -> caller.stillHas(now -> now.mayDelete(keyspace, parameters.rest()));
-      // Any refusal of a page ends the deletion, with a cursor if it has deleted keys.
-      RangeDeletion.Pages pages =
-          (name, page, until) ->
-              mayGoOn.getAsBoolean()
-                  ? store.scan(name, page, until)
-                  : new ScanResult.Refused(new Outcome.NoLeader());
       var deletion =
           new RangeDeletion(
               store,
-              pages,
+              store::scan,
+              mayGoOn,
               task ->
                   Thread.ofVirtual().name("kvorum-range-deletion").start(Requester.inherit(task)),
               Clock.SYSTEM,

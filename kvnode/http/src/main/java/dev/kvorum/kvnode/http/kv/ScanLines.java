@@ -21,6 +21,7 @@ import java.util.Optional;
  * {"key64":"_w","value64":"AAE","etag":"\"8\"","ttlMs":27450}
  * {"key":"b","bytes":1,"etag":"\"9\""}
  * {"folder":"users/"}
+ * {"folder":"users/","count":5,"bytes":700}
  * {"count":7,"bytes":900}
  * {"cursor":"AQAAAWIAALtG8gs"}
  * }</pre>
@@ -77,11 +78,17 @@ final class ScanLines {
     }
   }
 
-  void count(long keys, long valueBytes) throws IOException {
+  /**
+   * @param folder empty for the sum of all keys
+   */
+  void count(Optional<byte[]> folder, RangeCount.Sum sum) throws IOException {
     try (JsonGenerator json = lines.open(out)) {
       beginRow(json);
-      json.writeNumberField("count", keys);
-      json.writeNumberField("bytes", valueBytes);
+      if (folder.isPresent()) {
+        lines.member(json, "folder", folder.get());
+      }
+      json.writeNumberField("count", sum.keys());
+      json.writeNumberField("bytes", sum.valueBytes());
       endRow(json);
     }
   }

@@ -97,11 +97,10 @@ public record ScanParameters(
           projection,
           isSnapshot);
     }
-    if (queryParameters.has("limit") || projection.hasFolders()) {
-      throw QueryParameters.bad(
-          "count", "counts all keys of the range: leave out limit and delimiter.");
+    if (queryParameters.has("limit")) {
+      throw QueryParameters.bad("count", "counts all keys of the range: leave out limit.");
     }
-    return new ScanParameters(from, OptionalInt.empty(), consistency, Projection.KEYS, isSnapshot);
+    return new ScanParameters(from, OptionalInt.empty(), consistency, projection, isSnapshot);
   }
 
   private static boolean isSnapshot(QueryParameters queryParameters) {
@@ -122,6 +121,11 @@ public record ScanParameters(
 
   boolean isCount() {
     return rowsMax.isEmpty();
+  }
+
+  /** What the shards return. A count needs every key, also within a folder. */
+  Projection ofPages() {
+    return isCount() ? Projection.KEYS : projection;
   }
 
   /** The cursor for the rest of this scan. */

@@ -132,7 +132,6 @@ final class ScanService {
     private KeyRange rest;
     private int pageRowsMax;
     private long rows;
-    private long valueBytes;
     private long written;
 
     /** The page that has been read and not yet written. Its memory is reserved. */
@@ -156,7 +155,7 @@ final class ScanService {
               parameters.consistency(),
               Math.min(rowsLeft(), pageRowsMax),
               PAGE_BYTES_MAX,
-              parameters.projection());
+              parameters.ofPages());
       ScanResult result =
           snapshot.isPresent()
               ? snapshot.get().scan(request, deadlineNanos)
@@ -170,12 +169,13 @@ final class ScanService {
 
     void write(LineFormat format, OutputStream out, Caller caller) throws IOException {
       var lines = new ScanLines(format, parameters.projection(), out);
+      var count = new RangeCount(parameters.projection(), lines);
       snapshot.ifPresent(_ -> RequestUsage.current().endPauses());
       lines.begin();
       Optional<KeyRange> more = Optional.of(rest);
       while (due.isPresent()) {
-        more = writeDue(lines, out);
-        if (more.isPresent() && !isEnough()) {
+        more = writeDue(lines, count, out);
+        if (more.isPresent() && !isEnough() && count.folders() < limits.scanRowsMax()) {
           rest = more.get();
           TrackedConnection.current().restAfterLongWrite();
           if (caller.stillHas(now -> now.mayRead(keyspace, parameters.from().range()))) {
@@ -184,18 +184,19 @@ final class ScanService {
         }
       }
       if (parameters.isCount()) {
-        lines.count(rows, valueBytes);
+        count.end();
       }
       lines.end(more.map(range -> parameters.cursor(range).text(keyspace)));
     }
 
     /** Returns the rest of the range. The page is released before the next one is read. */
-    private Optional<KeyRange> writeDue(ScanLines lines, OutputStream out) throws IOException {
+    private Optional<KeyRange> writeDue(ScanLines lines, RangeCount count, OutputStream out)
+        throws IOException {
       ScanResult.Page page = due.orElseThrow();
       due = Optional.empty();
       try {
         if (parameters.isCount()) {
-          valueBytes += page.rows().stream().mapToLong(ScanResult.Row::valueBytes).sum();
+          count.add(page.rows());
         } else {
           int bytes = page.bytes();
           if (bytes > ValueMemory.SMALL_BYTES_MAX) {
@@ -212,7 +213,7 @@ final class ScanService {
         pages.release(heapBytes(page));
       }
       rows += page.rows().size();
-      if (parameters.projection().hasFolders()) {
+      if (parameters.ofPages().hasFolders()) {
         pageRowsMax =
             Math.clamp((long) page.rows().size() * LISTING_GROWTH, LISTING_GROWTH, PAGE_ROWS_MAX);
       }

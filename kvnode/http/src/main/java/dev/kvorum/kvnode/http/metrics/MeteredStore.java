@@ -1,13 +1,17 @@
 package dev.kvorum.kvnode.http.metrics;
 
+import dev.kvorum.kvnode.shard.machine.RecordLookup;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
+import dev.kvorum.kvnode.shard.machine.entry.DeleteKeys;
 import dev.kvorum.kvnode.shard.machine.query.ChangesRequest;
 import dev.kvorum.kvnode.shard.machine.query.Consistency;
 import dev.kvorum.kvnode.shard.machine.query.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
+import dev.kvorum.kvnode.shard.replica.line.Awaited;
+import dev.kvorum.kvnode.shard.route.JoinResult;
 import dev.kvorum.kvnode.shard.route.KeyValueStore;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
 import dev.kvorum.kvnode.shard.route.ReadGroup;
@@ -51,6 +55,11 @@ public record MeteredStore(KeyValueStore store, Metrics metrics) implements KeyV
       outcomes.forEach(outcome -> count(RequestKind.GET, QUORUM, outcome));
     }
     return outcomes;
+  }
+
+  @Override
+  public Outcome.OfWrite deleteKeys(String keyspace, DeleteKeys command, long deadlineNanos) {
+    return store.deleteKeys(keyspace, command, deadlineNanos);
   }
 
   @Override
@@ -111,6 +120,16 @@ public record MeteredStore(KeyValueStore store, Metrics metrics) implements KeyV
   @Override
   public ChangesResult changes(String keyspace, ChangesRequest request, long deadlineNanos) {
     return store.changes(keyspace, request, deadlineNanos);
+  }
+
+  @Override
+  public JoinResult join(
+      String keyspace,
+      Awaited awaited,
+      Optional<RecordLookup> repeat,
+      long endNanos,
+      long deadlineNanos) {
+    return store.join(keyspace, awaited, repeat, endNanos, deadlineNanos);
   }
 
   @Override

@@ -106,6 +106,10 @@ public final class Metrics {
       Gauge.build("kvorum_watches", "Clients that watch a keyspace through this node.")
           .register(registry);
 
+  private final Gauge waiters =
+      Gauge.build("kvorum_waiters", "Requests that wait for a key through this node.")
+          .register(registry);
+
   private final Counter watchesGone =
       Counter.build(
               "kvorum_watch_history_gone_total",
@@ -255,6 +259,14 @@ public final class Metrics {
 
   public void watchEnded() {
     watches.dec();
+  }
+
+  public void waitBegan() {
+    waiters.inc();
+  }
+
+  public void waitEnded() {
+    waiters.dec();
   }
 
   public void watchHistoryGone() {

@@ -15,6 +15,7 @@ import dev.kvorum.kvnode.http.common.OutcomeResponses;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
+import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.common.ThrownResponses;
 import dev.kvorum.kvnode.http.connection.TrackedConnection;
 import dev.kvorum.kvnode.http.metrics.RequestKind;
@@ -88,6 +89,13 @@ public final class RequestUsage {
     HttpResponse response;
     if (refusal.isPresent()) {
       response = refusal.get();
+    } else if (node.throttle().isActive() && mayWaitForKey()) { // its wait is no load
+      response =
+          node.throttle()
+                  .serve(load, TrackedConnection.current().place(), declared, () -> true)
+                  .isPresent()
+              ? admitted(service, declared)
+              : throttled(declared);
     } else if (node.throttle().isActive()) {
       response =
           node.throttle()
@@ -187,6 +195,10 @@ public final class RequestUsage {
   /** What a watch or a scan may send now. */
   public long spareBytes() {
     return allowance().map(Allowance::spareBytes).orElse(Long.MAX_VALUE);
+  }
+
+  private boolean mayWaitForKey() {
+    return QueryParameters.peek(request.prologue(), "wait").isPresent();
   }
 
   /** A larger body gets 413, and must not cost the user hours. */

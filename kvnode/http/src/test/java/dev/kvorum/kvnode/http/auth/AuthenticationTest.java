@@ -366,6 +366,19 @@ class AuthenticationTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"token", "user", "grant"})
+  void aPutWhoseRightEndsWhileItWaitsTakesNothing(String taken)
+      throws IOException { // safety rule W4
+    servers.ports.store.onJoin = () -> takeAway(taken);
+    Response answer =
+        servers.ports.client(
+            "PUT /kv/default/orders/lock?wait=2s\r\nIf-None-Match: *"
+                + ClosedServers.bearer(token));
+    assertEquals(403, answer.status(), answer.text());
+    assertTrue(servers.ports.store.rows.isEmpty());
+  }
+
   private void takeAway(String taken) {
     servers.change(
         revision ->

@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.machine.entry;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.raft.Invariant;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
@@ -50,6 +51,7 @@ public final class CommandCodec {
   private static final byte TIME = 20;
   private static final byte FILL = 21;
   static final byte PUT_KEEPING_TTL = 22;
+  private static final byte DELETE_KEYS = 23;
   private static final int STAMP_AT = 1;
   private static final int OPERATION_AT = STAMP_AT + Long.BYTES;
   private static final int REQUEST_ID_AT = OPERATION_AT + 2 + Long.BYTES;
@@ -125,6 +127,11 @@ public final class CommandCodec {
     return withoutKey(FILL, rows);
   }
 
+  /** The first bytes of a {@link DeleteKeys}. */
+  static byte[] deletionHeader(int rowsMax) {
+    return withoutKey(DELETE_KEYS, rowsMax);
+  }
+
   /** How many values a command stores at most. */
   public static long putCount(byte[] encoded) {
     return switch (operationOf(encoded)) {
@@ -161,6 +168,21 @@ public final class CommandCodec {
     return decoderOf(encoded).orElse(LogCommand.Proposed::new).apply(encoded);
   }
 
+  /**
+   * The level from which on all nodes know a command that another node has sent. Throws as {@link
+   * #decode} does, and for a command that only a leader proposes.
+   */
+  public static int featureLevel(byte[] encoded) {
+    return switch (decodeStamped(encoded)) {
+      case LogCommand.Expire _ ->
+          throw new IllegalArgumentException(
+              "a removal of expired keys, which only a leader proposes");
+      case LogCommand.Proposed _ -> decodeKeys(encoded).featureLevel();
+      case DeleteKeys _ -> FeatureLevel.DELETIONS_IN_SHARDS;
+      case LogCommand.Load _, TimeCommand _, FillPage _ -> FeatureLevel.OLDEST;
+    };
+  }
+
   /** Whether a command is {@link LogCommand.Proposed}, so that {@link #decodeKeys} takes it. */
   public static boolean isProposal(byte[] encoded) {
     return decoderOf(encoded).isEmpty();
@@ -173,6 +195,7 @@ public final class CommandCodec {
       case LOAD -> Optional.of(CommandCodec::decodeLoad);
       case TIME -> Optional.of(TimeCommand::decode);
       case FILL -> Optional.of(FillPage::decode);
+      case DELETE_KEYS -> Optional.of(DeleteKeys::decode);
       default -> Optional.empty();
     };
   }
@@ -202,6 +225,12 @@ public final class CommandCodec {
   public static boolean usesStoredValues(byte[] encoded) {
     byte operation = operationOf(encoded);
     return operation == TOUCH || operation == TRANSACTION || StepCodec.isStep(encoded);
+  }
+
+  /** Whether a command may take or release a lock. */
+  public static boolean isPutOrDelete(byte[] encoded) {
+    byte operation = operationOf(encoded);
+    return operation == PUT || operation == PUT_WITH_TTL || operation == DELETE;
   }
 
   /** 0 for bytes that end before it. */

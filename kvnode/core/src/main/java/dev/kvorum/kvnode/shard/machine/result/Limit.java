@@ -153,6 +153,10 @@ public enum Limit {
       37,
       "The node was paused or asleep for over a minute, and this write may have waited for it since then.",
       "Send the write again on a new connection, a little later or to another node."),
+  WAITERS(
+      38,
+      "A node's memory for waiting requests is used up, or this user's part of it.",
+      "Ask another node, let fewer requests wait at a time, or give the nodes more memory."),
   UNKNOWN(
       0,
       "Another node has too much to do, and has not said which limit it has reached.",

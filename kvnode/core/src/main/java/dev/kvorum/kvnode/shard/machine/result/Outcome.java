@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.shard.machine.result;
 
+import dev.kvorum.kvnode.engine.HashedKey;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,7 @@ public sealed interface Outcome {
     OfTransaction with(List<Outcome> changed);
   }
 
-  /** The answer of a shard to the coordinator of a transaction; no client gets it. */
+  /** The answer of a shard to the coordinator of a transaction or a deletion; no client gets it. */
   sealed interface OfStep extends OfWrite {}
 
   /** The outcome of a point read. */
@@ -177,6 +178,14 @@ public sealed interface Outcome {
 
   /** Nothing was done: to wait for a key might deadlock the attempt. */
   record MayDeadlock() implements OfStep {}
+
+  /**
+   * A shard has deleted the first keys of a range.
+   *
+   * @param upToVersion keys with a higher version were written after the deletion had begun
+   * @param next the first key that it has not looked at; empty at the end of the range
+   */
+  record KeysDeleted(int keys, long upToVersion, Optional<HashedKey> next) implements OfStep {}
 
   /** A transaction has locked a key. */
   record Locked() implements Refusal {}

@@ -1,0 +1,67 @@
+package dev.kvorum.client.call;
+
+import dev.kvorum.client.http.Request;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the put that takes a lock wait in the line of its key. Only the first attempt waits. A
+ * repeat just learns whether that one has taken the lock. Thread-safe.
+ */
+public final class LineWait {
+  private static final long MILLI = TimeUnit.MILLISECONDS.toNanos(1);
+
+  private final long sinceNanos;
+  private final long nanos;
+  private boolean isOver;
+  private @Nullable Connection waiting;
+
+  /**
+   * @param sinceNanos when the waiter began, which keeps its place from one request to the next
+   * @param nanos how long this request waits
+   */
+  public LineWait(long sinceNanos, long nanos) {
+    this.sinceNanos = sinceNanos;
+    this.nanos = nanos;
+  }
+
+  public long nanos() {
+    return nanos;
+  }
+
+  /** Closes the connection of an attempt that waits, so that the node takes it out of the line. */
+  public synchronized void leave() {
+    isOver = true;
+    if (waiting != null) {
+      waiting.http.abort();
+      waiting = null;
+    }
+  }
+
+  /** Returns how long the attempt over this connection waits; 0 for a repeat. */
+  synchronized long beginAttempt(Connection connection) {
+    if (isOver || nanos <= MILLI) {
+      return 0;
+    }
+    isOver = true;
+    waiting = connection;
+    return nanos;
+  }
+
+  /** Ends an attempt that has waited. Returns false if its connection was closed. */
+  synchronized boolean endAttempt() {
+    boolean isOpen = waiting != null;
+    waiting = null;
+    return isOpen;
+  }
+
+  Request addTo(Request request, long waitNanos) {
+    return request
+        .withParameter("wait=" + millis(waitNanos))
+        .withParameter("waited=" + millis(System.nanoTime() - sinceNanos));
+  }
+
+  private static String millis(long nanos) {
+    return Math.max(1, (nanos + MILLI - 1) / MILLI) + "ms";
+  }
+}

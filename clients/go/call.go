@@ -33,6 +33,7 @@ type call struct {
 	// isForLock marks the requests of a lock's holder, which must not wait for other calls.
 	isForLock   bool
 	onRateLimit rateLimitPolicy
+	line        *lineWait // nil unless the call waits for a lock
 
 	maxSilence time.Duration // after it, a call that may be repeated goes to another node
 	hasPlace   bool          // among Config.MaxCalls
@@ -155,12 +156,19 @@ func (c *call) isRepeatable() bool { return !c.isWrite || c.isIdempotent || c.wr
 // attempt returns nil for a success.
 func (c *call) attempt(ctx context.Context) *Error {
 	client := c.keyspace.client
-	if c.latest == nil {
+	isFirst := c.latest == nil
+	if isFirst {
 		c.latest = c.newExchange(client.pool.choose(c.leader, nil, c.waits))
 	} else {
 		c.latest = c.newExchange(client.pool.choose(nil, c.latest.endpoint, c.waits))
 	}
+	if c.line != nil {
+		ctx = c.line.prepare(ctx, c.latest, isFirst)
+	}
 	failure := c.latest.run(ctx)
+	if c.latest.waitsInLine {
+		c.deadline = c.deadline.Add(min(time.Since(c.latest.began), c.line.duration))
+	}
 	if client.joining != nil {
 		client.joining.batchSize.learn(time.Now(), c.singleCalls, failure)
 	}

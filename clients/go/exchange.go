@@ -26,6 +26,7 @@ type exchange struct {
 	maxConnecting time.Duration
 	maxSilence    time.Duration
 	nodeTimeout   time.Duration // after it, the node gives up; 0 if the request names none
+	waitsInLine   bool          // then the node's silence says nothing about its health
 
 	began            time.Time
 	cancel           context.CancelCauseFunc
@@ -39,8 +40,10 @@ type exchange struct {
 // run returns nil for a success. It notes what the exchange has shown about the endpoint's health.
 func (x *exchange) run(ctx context.Context) *Error {
 	x.began = time.Now()
-	x.endpoint.beginAttempt(x.began)
-	defer func() { x.endpoint.endAttempt(time.Now()) }()
+	if !x.waitsInLine {
+		x.endpoint.beginAttempt(x.began)
+		defer func() { x.endpoint.endAttempt(time.Now()) }()
+	}
 
 	ctx, x.cancel = context.WithCancelCause(ctx)
 	x.watchdog = time.AfterFunc(min(x.maxSilence, x.deadline.Sub(x.began)), func() { x.cancel(os.ErrDeadlineExceeded) })
@@ -139,7 +142,7 @@ func (x *exchange) judgeEndpoint(failure *Error) {
 	case failure == nil || !failure.isTransient():
 		x.endpoint.avoid(now, 0)
 		return
-	case x.wasGivenUp && !x.endpoint.isSilent(now):
+	case x.wasGivenUp && !x.endpoint.isSilent(now) && !(x.waitsInLine && now.Sub(x.began) >= x.maxSilence):
 		return
 	case failure.isTimeout() && x.nodeTimeout > 0 && x.nodeTimeout < silentAfter:
 		return

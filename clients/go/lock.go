@@ -29,16 +29,16 @@ type Lock struct {
 }
 
 // Lock waits until it has the lock, through outages too. The context ends only the wait. Waiters get
-// the lock in no particular order, and that of a dead holder after its TTL.
+// the lock in the order of their arrival, and that of a dead holder after its TTL.
 func (k *Keyspace) Lock(ctx context.Context, key string, ttl time.Duration) (*Lock, error) {
-	w := waiter{keyspace: k, key: key, holder: newHolder(), waits: retryAfters{}}
+	w := waiter{keyspace: k, key: key, holder: newHolder(), since: time.Now(), waits: retryAfters{}}
 	return w.acquire(ctx, ttl)
 }
 
 // TryLock fails with [ErrLocked] if the lock is held. After [ErrOutcomeUnknown], of Lock too, the lock
 // may stay taken until its TTL.
 func (k *Keyspace) TryLock(ctx context.Context, key string, ttl time.Duration) (*Lock, error) {
-	return k.tryLock(ctx, key, ttl, newHolder(), nil)
+	return k.tryLock(ctx, key, ttl, newHolder(), call{})
 }
 
 func newHolder() string {
@@ -46,7 +46,8 @@ func newHolder() string {
 	return fmt.Sprintf("process %d on %s (%s)", os.Getpid(), host, rand.Text())
 }
 
-func (k *Keyspace) tryLock(ctx context.Context, key string, ttl time.Duration, holder string, waits retryAfters) (*Lock, error) {
+// tryLock takes the settings of the call that puts the key.
+func (k *Keyspace) tryLock(ctx context.Context, key string, ttl time.Duration, holder string, settings call) (*Lock, error) {
 	if ttl < time.Second || ttl == NoTTL {
 		return nil, errors.New("kvorum: a lock needs a TTL of at least a second")
 	}
@@ -56,29 +57,62 @@ func (k *Keyspace) tryLock(ctx context.Context, key string, ttl time.Duration, h
 	l := &Lock{keyspace: k, key: key, ttl: ttl}
 	l.ctx, l.end = context.WithCancelCause(context.WithoutCancel(ctx))
 	l.unlock = sync.OnceValue(l.release)
-	taken := make(chan error)
+	taken, givenUp := make(chan error), make(chan struct{})
 	go func() { // it outlasts the context, to free a lock that nobody waits for any more
-		err := l.extend(l.ctx, OpPut(key, []byte(holder), IfAbsent(), TTL(ttl)), waits)
+		err := l.take(holder, settings)
+		if err == nil && ctx.Err() != nil && settings.line != nil {
+			err = cmp.Or(l.Unlock(), ErrConditionFailed)
+		}
 		select {
 		case taken <- err:
-		case <-ctx.Done():
+		case <-givenUp:
 			if err == nil {
 				l.Unlock()
 			}
 		}
 	}()
+	var err error
 	select {
+	case err = <-taken:
 	case <-ctx.Done():
-		return nil, &OutcomeUnknownError{ctx.Err()}
-	case err := <-taken:
-		if errors.Is(err, ErrConditionFailed) {
-			return nil, ErrLocked
-		} else if err != nil {
-			return nil, err
-		}
+		err = awaitEnd(ctx, taken, settings.line)
+		close(givenUp)
+	}
+	if errors.Is(err, ErrConditionFailed) {
+		return nil, ErrLocked
+	} else if err != nil {
+		return nil, err
 	}
 	go l.renew()
 	return l, nil
+}
+
+// awaitEnd gives a request that has left its line a moment to learn that it has not taken the lock.
+func awaitEnd(ctx context.Context, taken <-chan error, line *lineWait) error {
+	if line != nil {
+		select {
+		case err := <-taken:
+			if err == nil || errors.Is(err, ErrConditionFailed) {
+				return err
+			}
+		case <-time.After(maxLeaveTime):
+		}
+	}
+	return &OutcomeUnknownError{ctx.Err()}
+}
+
+// take can't know when during its wait it has got the lock. So after a long one it renews the lock first.
+func (l *Lock) take(holder string, settings call) error {
+	began := time.Now()
+	err := l.extend(l.ctx, OpPut(l.key, []byte(holder), IfAbsent(), TTL(l.ttl)), settings)
+	if err != nil || settings.line == nil || time.Since(began) < l.ttl/5 {
+		return err
+	}
+	err = l.extend(l.ctx, OpTouch(l.key, l.ttl, IfMatch(l.etag)), call{})
+	if errors.Is(err, ErrNotFound) || errors.Is(err, ErrConditionFailed) {
+		return ErrConditionFailed
+	}
+	return unknownIf(err != nil && !errors.Is(err, ErrOutcomeUnknown), err)
 }
 
 // ETag is the fencing token: each holder has a higher one.
@@ -102,7 +136,7 @@ func (l *Lock) Unlock() error { return l.unlock() }
 func (l *Lock) release() error {
 	loss := context.Cause(l.Context())
 	l.end(nil)
-	_, err := l.send(context.WithoutCancel(l.ctx), OpDelete(l.key, IfMatch(l.etag)), nil)
+	_, err := l.send(context.WithoutCancel(l.ctx), OpDelete(l.key, IfMatch(l.etag)), call{})
 	return cmp.Or(loss, lossBy(err), err)
 }
 
@@ -113,7 +147,7 @@ func (l *Lock) renew() {
 		inTime, cancel := context.WithDeadline(l.ctx, until)
 		err := l.keyspace.client.sleep(inTime, max(time.Until(until)-l.ttl/5*2, l.ttl/50))
 		if err == nil {
-			err = l.extend(inTime, OpTouch(l.key, l.ttl, IfMatch(l.etag)), nil)
+			err = l.extend(inTime, OpTouch(l.key, l.ttl, IfMatch(l.etag)), call{})
 		}
 		if loss := lossBy(err); loss != nil {
 			l.end(loss)
@@ -124,9 +158,9 @@ func (l *Lock) renew() {
 
 // extend counts from the sending of its request. Otherwise a late answer would prolong a lock that
 // another has by then.
-func (l *Lock) extend(ctx context.Context, op Op, waits retryAfters) error {
+func (l *Lock) extend(ctx context.Context, op Op, settings call) error {
 	until := time.Now().Add(l.ttl / 5 * 3)
-	entry, err := l.send(ctx, op, waits)
+	entry, err := l.send(ctx, op, settings)
 	if err != nil {
 		return err
 	}
@@ -140,11 +174,11 @@ func (l *Lock) extend(ctx context.Context, op Op, waits retryAfters) error {
 }
 
 // send never joins the request with others: nodes keep a reserve of the rate limit for single renewals
-// and releases. The waits are those of earlier requests, or nil.
-func (l *Lock) send(ctx context.Context, op Op, waits retryAfters) (Entry, error) {
+// and releases.
+func (l *Lock) send(ctx context.Context, op Op, c call) (Entry, error) {
 	k := l.keyspace
-	deadline := deadlineOf(ctx, min(k.client.timeout, l.ttl/5*2))
-	return k.sendAlone(ctx, op, &call{deadline: deadline, leader: k.shardOf(l.key).leader, waits: waits, isForLock: true})
+	c.deadline, c.leader, c.isForLock = deadlineOf(ctx, min(k.client.timeout, l.ttl/5*2)), k.shardOf(l.key).leader, true
+	return k.sendAlone(ctx, op, &c)
 }
 
 func lossBy(err error) error {

@@ -11,11 +11,13 @@ import (
 
 const maxSlowdown = 30 * time.Second
 
-// A waiter waits for a lock. Its polls may share a rate limit with the renewals of the lock's holder, so
-// it polls less often while it meets that limit.
+// A waiter waits for a lock in the line of its key, and polls where the cluster has no lines. Its polls may
+// share a rate limit with the renewals of the lock's holder, so it polls less often while it meets that limit.
 type waiter struct {
 	keyspace    *Keyspace
 	key, holder string
+	since       time.Time
+	onlyPolls   bool
 
 	waits    retryAfters // of all its requests
 	pauses   backoff
@@ -24,7 +26,7 @@ type waiter struct {
 
 func (w *waiter) acquire(ctx context.Context, ttl time.Duration) (*Lock, error) {
 	for {
-		lock, err := w.keyspace.tryLock(ctx, w.key, ttl, w.holder, w.waits)
+		lock, err := w.try(ctx, ttl)
 		if last := lastAttempt(err); last != nil && last.isTransient() {
 			slog.Warn("kvorum: no node has served the request for a lock; the client keeps trying", "error", err)
 		} else if err != ErrLocked {
@@ -36,12 +38,40 @@ func (w *waiter) acquire(ctx context.Context, ttl time.Duration) (*Lock, error) 
 	}
 }
 
-// awaitRelease polls until the lock may be free, because a read costs less than a write that fails. The
-// reason is the error of the last try to take the lock.
+// try goes on as long as its requests wait for all their time, and so keeps its place in the line.
+func (w *waiter) try(ctx context.Context, ttl time.Duration) (*Lock, error) {
+	untilClosed, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() {
+		select {
+		case <-w.keyspace.client.closed:
+			cancel()
+		case <-untilClosed.Done():
+		}
+	}()
+	for !w.onlyPolls {
+		line, began := newLineWait(untilClosed, w.since), time.Now()
+		lock, err := w.keyspace.tryLock(ctx, w.key, ttl, w.holder, call{waits: w.waits, line: line})
+		w.onlyPolls = lacksLines(err) && !errors.Is(err, ErrOutcomeUnknown)
+		if err == ErrLocked && line.duration >= minLineWait && time.Since(began) >= line.duration && untilClosed.Err() == nil {
+			w.pauses = backoff{}
+		} else if !w.onlyPolls {
+			return lock, err
+		}
+	}
+	return w.keyspace.tryLock(ctx, w.key, ttl, w.holder, call{waits: w.waits})
+}
+
+// awaitRelease polls until the lock may be free, because a read costs less than a write that fails. A
+// waiter that can go back into the line reads only to find a lock that it has taken unknowingly. The reason
+// is the error of the last try to take the lock.
 func (w *waiter) awaitRelease(ctx context.Context, reason error) error {
 	for err := reason; ; {
 		if stop := w.keyspace.client.sleep(ctx, w.pauseAfter(err)); stop != nil {
 			return fmt.Errorf("%w: %w", stop, reason)
+		}
+		if reason == ErrLocked && !w.onlyPolls {
+			return nil
 		}
 		var found Entry
 		found, err = w.send(ctx, OpGet(w.key))

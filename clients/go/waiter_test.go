@@ -3,6 +3,7 @@ package kvorum_test
 import (
 	"context"
 	"net/http"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -16,7 +17,9 @@ func TestAWaiterHonoursRetryAfterAndSlowsDown(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			var polls atomic.Int32
 			shop := inMemory(t, kvorum.Config{}, func(r *http.Request) string {
-				if r.Method == http.MethodPut {
+				if r.URL.Query().Has("wait") {
+					return answer("400 bad-parameter")
+				} else if r.Method == http.MethodPut {
 					return answer("412 precondition-failed")
 				}
 				polls.Add(1)
@@ -30,4 +33,41 @@ func TestAWaiterHonoursRetryAfterAndSlowsDown(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAWaiterKeepsItsPlaceAndRenewsAfterALongWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var sent []string
+		shop := inMemory(t, kvorum.Config{}, func(r *http.Request) string {
+			query := r.URL.Query()
+			sent = append(sent, r.Method+" "+query.Get("wait")+" "+query.Get("waited"))
+			if r.Method != http.MethodPut {
+				return answer("ok put")
+			}
+			time.Sleep(must(time.ParseDuration(query.Get("wait"))))
+			if len(sent) < 3 {
+				return answer("412 precondition-failed")
+			}
+			return answer("ok put")
+		})
+		lock := must(shop.Lock(t.Context(), "a", 15*time.Second))
+		equal(t, strings.Join(sent, ","), "PUT 10000ms 1ms,PUT 10000ms 10000ms,PUT 20000ms 20000ms,PATCH  ")
+		is(t, lock.Context().Err(), nil)
+		lock.Unlock()
+	})
+}
+
+func TestACancelledWaiterLearnsWhetherItHasTakenTheLock(t *testing.T) {
+	t.Parallel()
+	node := startNode(t, "silence", answer("ok put"), answer("ok delete"))
+	shop := node.keyspace(t)
+	ctx, cancel := context.WithCancel(t.Context())
+	wait := start(func() error { return errOf(shop.Lock(ctx, "a", time.Hour)) })
+	await(t, func() bool { return len(node.requests()) == 1 })
+	cancel()
+	is(t, wait(), context.Canceled)
+	await(t, func() bool { return len(node.requests()) == 3 })
+	first, repeat := node.requests()[0].URL.Query(), node.requests()[1].URL.Query()
+	equal(t, repeat.Get("writer")+" "+repeat.Get("wait"), first.Get("writer")+" 1ms")
+	equal(t, node.requests()[2].Method, "DELETE")
 }

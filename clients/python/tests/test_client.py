@@ -48,6 +48,19 @@ def test_a_waiter_honours_retry_after_across_its_polls(start_node, connect):
         assert node.requests[2]["time"] - node.requests[1]["time"] >= 4
 
 
+def test_a_waiter_polls_where_the_cluster_has_no_lines(start_node, connect):
+    refusals = ["400 bad-parameter", "400 bad-parameter", "412 precondition-failed"]
+    node = start_node(*map(answer, [*refusals, "404 key-not-found", "ok put", "ok delete"]))
+    with connect(node.config).lock("a", ttl=600):
+        assert [request["method"] for request in node.requests] == ["PUT", "PUT", "PUT", "GET", "PUT"]
+
+
+def test_a_waiter_renews_its_lock_first_after_a_long_wait(start_node, connect):
+    node = start_node(lambda: time.sleep(2.1) or answer("ok put"), answer("ok put"), answer("ok delete"))
+    with connect(node.config).lock("a", ttl=10):
+        assert [request["method"] for request in node.requests] == ["PUT", "PATCH"]
+
+
 def test_a_waiter_polls_less_often_after_a_rate_limit(start_node, connect):
     node = start_node(*map(answer, ["412 precondition-failed", "429 rate-limited", "429 rate-limited", "ok get"]))
     with pytest.raises(kvorum.LockedError), connect(node.config).lock("a", wait=2):
@@ -166,7 +179,7 @@ def test_losers_of_a_conflict_run_one_at_a_time(start_node):
 
 def test_a_cancelled_task_releases_the_lock_that_it_was_taking(start_node):
     cancelled = threading.Event()
-    node = start_node(lambda: cancelled.wait() and answer("ok put"), answer("ok delete"))
+    node = start_node(lambda: cancelled.wait() and answer("ok put"), answer("ok put"), answer("ok delete"))
 
     async def main():
         async with kvorum.AsyncClient(node.config) as client:
@@ -179,7 +192,8 @@ def test_a_cancelled_task_releases_the_lock_that_it_was_taking(start_node):
 
     with pytest.raises(asyncio.CancelledError):
         asyncio.run(main())
-    assert [request["method"] for request in node.requests] == ["PUT", "DELETE"]
+    assert [request["method"] for request in node.requests] == ["PUT", "PUT", "DELETE"]
+    assert node.requests[0]["writer"] == node.requests[1]["writer"]
 
 
 def test_a_cancelled_wait_for_a_lock_reports_no_error_when_its_request_fails(start_node):

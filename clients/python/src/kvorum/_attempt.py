@@ -35,6 +35,9 @@ class Attempt:
         if not call.is_repeatable():
             self._waiting = Patience(time_left, call.deadline, self._connecting.on_silence)
             self._node_timeout = max(self._node_timeout, time_left / 2)
+        self._line_seconds = call.line.begin_attempt() if call.line else 0
+        if self._line_seconds:  # a wait in line is no silence of the node
+            self._waiting = Patience(self._waiting.max_silence + self._line_seconds, call.deadline + self._line_seconds)
 
     async def run[T](self, read: Callable[[Answer], T]) -> T:
         """`read` takes each answer that isn't a node's error, and may raise a `Failure`."""
@@ -45,7 +48,10 @@ class Attempt:
             self._end_failed(failure)
             raise
         except BaseException:  # a cancellation or an interrupt
-            self._end_unanswered()
+            if self._line_seconds and self._connection:
+                self._connection.close()
+            else:
+                self._end_unanswered()
             raise
         if not self._call.is_watch:
             self._pool.give_back(self._endpoint, answer.connection)
@@ -55,7 +61,14 @@ class Attempt:
         call = self._call
         connection = self._connection = await self._pool.borrow(self._endpoint, self._connecting)
         connection.channel.patience = self._waiting
-        head = await connection.request(call.method, self._target(), self._headers, call.body)
+        try:
+            if call.line and self._line_seconds:
+                call.line.channel = connection.channel
+            head = await connection.request(call.method, self._target(), self._headers, call.body)
+        finally:
+            if call.line:
+                call.line.channel = None
+                call.deadline += min(time.monotonic() - self._began, self._line_seconds)
         self._endpoint.note_answer()
         answer = Answer(self._endpoint.url, head, connection)
         if call.is_watch and answer.status == 200 and answer.media_type() == "text/event-stream":
@@ -71,6 +84,8 @@ class Attempt:
     def _target(self) -> str:
         call = self._call
         query = call.query if call.is_watch else call.query | {"timeout": f"{math.ceil(self._node_timeout * 1000)}ms"}
+        if call.line:
+            query |= call.line.query(self._line_seconds)
         parameters = "&".join(map("=".join, query.items()))
         return f"{self._endpoint.path}/{'watch' if call.is_watch else 'kv'}/{call.keyspace}{call.path}?{parameters}"
 

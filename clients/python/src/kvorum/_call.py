@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 
 from ._endpoint import Endpoint
 from ._failure import Failure
+from ._line import LineWait
 
 _MAX_DOUBT = 300  # nodes forget a writer or an idempotency key after about twice as many seconds
 
@@ -30,6 +31,8 @@ class Call:
     """A success keeps the connection for its stream."""
     is_for_lock: bool = False
     """The requests of a lock must not wait for other calls."""
+    line: LineWait | None = None
+    """Its time comes on top of the deadline."""
     outlives_client: bool = False
     """Whether it gets a first attempt even if the client is closed."""
     outwaits_rate_limits: bool = False

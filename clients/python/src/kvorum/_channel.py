@@ -9,6 +9,7 @@ import socket
 import ssl
 import time
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
@@ -72,6 +73,12 @@ class Channel:
             return self._try(self._socket.recv, 1) is None
         except Failure:
             return False
+
+    def shut_down(self) -> None:
+        """Ends a wait for the peer. May be called from any thread."""
+        if self._process == current_process():
+            with suppress(Failure):  # it is closed already
+                self._try(self._socket.shutdown, socket.SHUT_RDWR)
 
     def close(self) -> None:
         if self._process == current_process() or self._has_own_descriptor():

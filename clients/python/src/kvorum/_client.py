@@ -178,7 +178,7 @@ class AsyncKeyspace:
     def lock(self, key: Data, *, ttl: Seconds = 15, wait: Seconds = math.inf) -> AsyncLock:
         """Entering it waits for the lock, through outages too, and raises `LockedError` after `wait`.
 
-        Waiters get the lock in no particular order, and that of a dead holder after its TTL.
+        Waiters get the lock in the order of their arrival, and that of a dead holder after its TTL.
         """
         return AsyncLock(self._state, self._name, to_text(key), to_seconds(ttl), to_seconds(wait))
 

@@ -1,4 +1,4 @@
-"""Waits until a lock is free, and takes it."""
+"""Waits in the line of a lock, and takes it. Where the cluster has no lines, it polls."""
 
 import os
 import random
@@ -6,17 +6,26 @@ import secrets
 import socket
 import time
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 
 from ._backoff import Backoff
+from ._call import Call
 from ._config import log
 from ._endpoint import Endpoint
 from ._errors import LockedError
 from ._failure import Failure, refusal
+from ._line import LineWait
 from ._lock_requests import LockRequests
 from ._operations import NO_ETAG, Delete, Entry, Get, Operation, Put
 
 _MAX_POLL_INTERVAL = 30
+
+# A request waits as long as its waiter has waited so far, within these limits. The lower one finds a frozen node
+# soon, and the upper one stays below the minute after which proxies give up.
+_MIN_LINE_WAIT = 10
+_MAX_LINE_WAIT = 50
 
 
 class LockWaiter:
@@ -35,33 +44,80 @@ class LockWaiter:
         self._in_doubt = False
         self._not_before: dict[Endpoint, float] = {}
         self._poll_interval = 0.0
+        self._has_lines = wait > 0
 
     async def take(self) -> None:
         self._holder = f"process {os.getpid()} on {socket.gethostname()} ({secrets.token_urlsafe(16)})".encode()
-        deadline = time.monotonic() + self._wait
+        since = time.monotonic()
+        deadline = since + self._wait
         backoff = Backoff()
-        while not await self._try_to_take():
-            await self._pause(backoff.next_pause(), deadline)
-            while await self._seems_held():  # a read costs less than a write that fails
+        while True:
+            now = time.monotonic()
+            seconds = max(min(max(now - since, _MIN_LINE_WAIT), _MAX_LINE_WAIT, deadline - now), 0)
+            if await self._try_to_take(LineWait(since, seconds)):
+                return
+            returns_to_line = self._has_lines and not self._obstacle
+            has_waited_fully = returns_to_line and time.monotonic() - now >= seconds
+            await self._pause(0 if has_waited_fully else backoff.next_pause(), deadline)
+            # A read costs less than a write that fails. It also finds a lock that was taken unknowingly.
+            while not returns_to_line and await self._seems_held():
+                returns_to_line = self._has_lines and not self._obstacle
                 await self._pause(backoff.next_pause(), deadline)
 
-    async def _try_to_take(self) -> bool:
+    async def _try_to_take(self, line: LineWait) -> bool:
+        put = Put(self._requests.key, self._holder, ttl=self._requests.ttl, if_absent=True)
+        call = self._requests.call_for(put)
         try:
             self._obstacle = None
-            return await self._requests.sender().runtime.shield(self._put)
+            if self._has_lines:
+                return await self._put_in_line(put, call, line)
+            return bool(await self._requests.sender().runtime.shield(partial(self._put, put, call, time.monotonic())))
         except Failure as failure:
+            if self._has_lines and failure.type in ("bad-parameter", "not-available") and not failure.in_doubt:
+                self._has_lines = False
+                return await self._try_to_take(line)
             self._note_failure(failure)
             return False
 
-    async def _put(self) -> bool:
+    async def _put_in_line(self, put: Put, call: Call, line: LineWait) -> bool:
+        """A cancellation ends the wait at once. The put is then repeated, to learn whether it has taken the lock."""
+
+        async def repeat() -> None:
+            line.leave()
+            call.deadline = self._requests.call_for(put).deadline
+            with suppress(Failure):  # the lock may stay taken until its TTL, and the cancellation goes on
+                await self._put(put, call, sent_at)
+
+        call.line, sent_at = line, time.monotonic()
+        try:
+            etag = await self._put(put, call, sent_at)
+        except Failure, GeneratorExit:
+            raise
+        except BaseException:
+            await self._requests.sender().runtime.shield(repeat)
+            raise
+        return bool(etag) and (time.monotonic() - sent_at < self._requests.ttl / 5 or await self._renew(etag))
+
+    async def _renew(self, etag: int) -> bool:
+        """The client can't know when during its wait it has got the lock, so a long wait ends with a renewal."""
         sent_at = time.monotonic()
-        taken = await self._send(Put(self._requests.key, self._holder, ttl=self._requests.ttl, if_absent=True))
+        try:
+            is_held = await self._requests.renew(etag)
+        except Failure as failure:
+            self._on_taken(0, sent_at)
+            raise replace(failure, in_doubt=True) from None
+        self._on_taken(etag if is_held else 0, sent_at)
+        return is_held
+
+    async def _put(self, put: Put, call: Call, sent_at: float) -> int:
+        """Returns the ETag, or 0 if the lock is held."""
+        taken = await self._send(put, call)
         if not taken:
-            return False
+            return 0
         if not taken.etag:
             raise replace(refusal(NO_ETAG), in_doubt=True)
         self._on_taken(taken.etag, sent_at)
-        return True
+        return taken.etag
 
     async def _seems_held(self) -> bool:
         try:
@@ -101,8 +157,8 @@ class LockWaiter:
         held = f"the lock {self._requests.key!r} is held"
         raise replace(refusal(held), in_doubt=True) if self._in_doubt else LockedError(held)
 
-    async def _send(self, operation: Operation) -> Entry | None:
-        call = self._requests.call_for(operation)
+    async def _send(self, operation: Operation, call: Call | None = None) -> Entry | None:
+        call = call or self._requests.call_for(operation)
         call.not_before = self._not_before
         try:
             return await self._requests.send_conditional(operation, call)

@@ -13,6 +13,7 @@ from ._call import Call
 from ._cluster import Cluster
 from ._endpoint import Endpoint
 from ._failure import Failure, refusal
+from ._line import LineWait
 from ._places import Places
 from ._pool import Pool
 from ._runtime import Runtime, Signal, current_process
@@ -44,6 +45,7 @@ class Sender:
         self._lock_waits = Places(max(cluster.max_calls // 4, 1), runtime)
         self._writers = writers
         self._sleepers: set[Signal] = set()
+        self._lines: set[LineWait] = set()
 
     async def send[T](self, call: Call, read: Callable[[Answer], T]) -> T:
         """`read` takes each answer that isn't a node's error, and may raise a `Failure`."""
@@ -51,6 +53,8 @@ class Sender:
             call.caller_headers = self.cluster.headers_of_caller()
         call.deadline = call.deadline or time.monotonic() + self.cluster.timeout
         call.max_silence = min(max(call.time_left() / 3, 0.5), 4)
+        if call.line:
+            return await self._send_in_line(call, call.line, read)
         if call.is_for_lock or call.is_watch:
             return await self._send_with_writer(call, read)
         call.has_ordinary_place = True
@@ -97,6 +101,15 @@ class Sender:
         self.pool.close()
         for alarm in self._sleepers.copy():
             self.runtime.call_soon(alarm.set)
+        for line in self._lines.copy():
+            line.leave()
+
+    async def _send_in_line[T](self, call: Call, line: LineWait, read: Callable[[Answer], T]) -> T:
+        try:
+            self._lines.add(line)
+            return await self._send_with_writer(call, read)
+        finally:
+            self._lines.discard(line)
 
     async def _send_without_place[T](self, call: Call, read: Callable[[Answer], T]) -> T:
         if not call.outwaits_rate_limits or self.rate_limited_until < call.deadline - self.cluster.timeout:
@@ -125,8 +138,12 @@ class Sender:
         call.query["writer"] = next(writer)
         try:
             result = await self._repeat(call, read)
-        finally:
-            self._writers.give_back(writer)
+        except BaseException as error:
+            # A cancelled wait is repeated to learn its outcome, which a later use of its writer would hide.
+            if isinstance(error, Failure) or not call.line:
+                self._writers.give_back(writer)
+            raise
+        self._writers.give_back(writer)
         if "writer" not in call.query:
             self._writers.note_refusal(call.keyspace)
         return result

@@ -144,6 +144,23 @@ def test_a_lock_outlasts_its_ttl_and_fences_a_former_holder(shop, key):
     assert shop.get(key) is None
 
 
+def test_waiters_get_a_lock_in_the_order_of_their_arrival(shop, key):
+    order = []
+
+    def work(number):
+        with shop.lock(key, wait=60):
+            order.append(number)
+
+    workers = [threading.Thread(target=work, args=(number,)) for number in range(4)]
+    with shop.lock(key):
+        for worker in workers:
+            worker.start()
+            time.sleep(1)
+    for worker in workers:
+        worker.join()
+    assert order == [0, 1, 2, 3]
+
+
 def test_a_transaction_fails_if_its_lock_is_lost_before_the_commit(key):
     def write(tx):
         tx.require(lock)

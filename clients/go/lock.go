@@ -46,8 +46,8 @@ func newHolder() string {
 	return fmt.Sprintf("process %d on %s (%s)", os.Getpid(), host, rand.Text())
 }
 
-// tryLock takes the settings of the call that puts the key.
-func (k *Keyspace) tryLock(ctx context.Context, key string, ttl time.Duration, holder string, settings call) (*Lock, error) {
+// tryLock sends its put with a copy of the base call, which may name a line and the waits of earlier requests.
+func (k *Keyspace) tryLock(ctx context.Context, key string, ttl time.Duration, holder string, base call) (*Lock, error) {
 	if ttl < time.Second || ttl == NoTTL {
 		return nil, errors.New("kvorum: a lock needs a TTL of at least a second")
 	}
@@ -59,8 +59,8 @@ func (k *Keyspace) tryLock(ctx context.Context, key string, ttl time.Duration, h
 	l.unlock = sync.OnceValue(l.release)
 	taken, givenUp := make(chan error), make(chan struct{})
 	go func() { // it outlasts the context, to free a lock that nobody waits for any more
-		err := l.take(holder, settings)
-		if err == nil && ctx.Err() != nil && settings.line != nil {
+		err := l.take(holder, base)
+		if err == nil && ctx.Err() != nil && base.line != nil {
 			err = cmp.Or(l.Unlock(), ErrConditionFailed)
 		}
 		select {
@@ -75,7 +75,7 @@ func (k *Keyspace) tryLock(ctx context.Context, key string, ttl time.Duration, h
 	select {
 	case err = <-taken:
 	case <-ctx.Done():
-		err = awaitEnd(ctx, taken, settings.line)
+		err = awaitEnd(ctx, taken, base.line)
 		close(givenUp)
 	}
 	if errors.Is(err, ErrConditionFailed) {
@@ -102,10 +102,10 @@ func awaitEnd(ctx context.Context, taken <-chan error, line *lineWait) error {
 }
 
 // take can't know when during its wait it has got the lock. So after a long one it renews the lock first.
-func (l *Lock) take(holder string, settings call) error {
+func (l *Lock) take(holder string, base call) error {
 	began := time.Now()
-	err := l.extend(l.ctx, OpPut(l.key, []byte(holder), IfAbsent(), TTL(l.ttl)), settings)
-	if err != nil || settings.line == nil || time.Since(began) < l.ttl/5 {
+	err := l.extend(l.ctx, OpPut(l.key, []byte(holder), IfAbsent(), TTL(l.ttl)), base)
+	if err != nil || base.line == nil || time.Since(began) < l.ttl/5 {
 		return err
 	}
 	err = l.extend(l.ctx, OpTouch(l.key, l.ttl, IfMatch(l.etag)), call{})
@@ -158,9 +158,9 @@ func (l *Lock) renew() {
 
 // extend counts from the sending of its request. Otherwise a late answer would prolong a lock that
 // another has by then.
-func (l *Lock) extend(ctx context.Context, op Op, settings call) error {
+func (l *Lock) extend(ctx context.Context, op Op, base call) error {
 	until := time.Now().Add(l.ttl / 5 * 3)
-	entry, err := l.send(ctx, op, settings)
+	entry, err := l.send(ctx, op, base)
 	if err != nil {
 		return err
 	}

@@ -27,7 +27,9 @@ type waiter struct {
 func (w *waiter) acquire(ctx context.Context, ttl time.Duration) (*Lock, error) {
 	for {
 		lock, err := w.try(ctx, ttl)
-		if last := lastAttempt(err); last != nil && last.isTransient() {
+		if errors.Is(err, ErrClosed) {
+			return nil, err
+		} else if last := lastAttempt(err); last != nil && last.isTransient() {
 			slog.Warn("kvorum: no node has served the request for a lock; the client keeps trying", "error", err)
 		} else if err != ErrLocked {
 			return lock, err
@@ -52,7 +54,7 @@ func (w *waiter) try(ctx context.Context, ttl time.Duration) (*Lock, error) {
 	for !w.onlyPolls {
 		line, began := newLineWait(untilClosed, w.since), time.Now()
 		lock, err := w.keyspace.tryLock(ctx, w.key, ttl, w.holder, call{waits: w.waits, line: line})
-		w.onlyPolls = lacksLines(err) && !errors.Is(err, ErrOutcomeUnknown)
+		w.onlyPolls = lacksLines(err)
 		if err == ErrLocked && line.duration >= minLineWait && time.Since(began) >= line.duration && untilClosed.Err() == nil {
 			w.pauses = backoff{}
 		} else if !w.onlyPolls {

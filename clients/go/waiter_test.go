@@ -71,3 +71,10 @@ func TestACancelledWaiterLearnsWhetherItHasTakenTheLock(t *testing.T) {
 	equal(t, repeat.Get("writer")+" "+repeat.Get("wait"), first.Get("writer")+" 1ms")
 	equal(t, node.requests()[2].Method, "DELETE")
 }
+
+func TestAWaiterPollsAfterALostRequestToAClusterWithoutLines(t *testing.T) {
+	t.Parallel()
+	node := startNode(t, answer("break"), answer("400 bad-parameter"), answer("ok put"))
+	must(node.keyspace(t).Lock(t.Context(), "a", time.Hour))
+	equal(t, node.requests()[2].URL.Query().Has("wait"), false)
+}

@@ -13,6 +13,8 @@ import kvorum
 from kvorum import Add, Get, NotDoneError, OutcomeUnknownError, Put
 from kvorum._endpoint import MAX_SILENCE
 
+NO_LINES = ["400 bad-parameter"] * 2  # to a wait with a writer, and without
+
 
 def test_a_batch_repeats_only_its_open_lines(start_node, connect):
     node = start_node(
@@ -49,8 +51,7 @@ def test_a_waiter_honours_retry_after_across_its_polls(start_node, connect):
 
 
 def test_a_waiter_polls_where_the_cluster_has_no_lines(start_node, connect):
-    refusals = ["400 bad-parameter", "400 bad-parameter", "412 precondition-failed"]
-    node = start_node(*map(answer, [*refusals, "404 key-not-found", "ok put", "ok delete"]))
+    node = start_node(*map(answer, [*NO_LINES, "412 precondition-failed", "404 key-not-found", "ok put", "ok delete"]))
     with connect(node.config).lock("a", ttl=600):
         assert [request["method"] for request in node.requests] == ["PUT", "PUT", "PUT", "GET", "PUT"]
 
@@ -62,10 +63,26 @@ def test_a_waiter_renews_its_lock_first_after_a_long_wait(start_node, connect):
 
 
 def test_a_waiter_polls_less_often_after_a_rate_limit(start_node, connect):
-    node = start_node(*map(answer, ["412 precondition-failed", "429 rate-limited", "429 rate-limited", "ok get"]))
+    node = start_node(*map(answer, [*NO_LINES, "412 precondition-failed", *["429 rate-limited"] * 2, "ok get"]))
     with pytest.raises(kvorum.LockedError), connect(node.config).lock("a", wait=2):
         pass
-    assert len(node.requests) <= 5
+    assert len(node.requests) - len(NO_LINES) <= 5
+
+
+def test_a_waiter_polls_after_a_lost_request_to_a_cluster_without_lines(start_node, connect):
+    node = start_node(*map(answer, ["break", "400 bad-parameter", "ok put", "ok delete"]))
+    with connect(node.config).lock("a", ttl=600):
+        assert len(node.requests) == 3
+
+
+def test_a_closed_client_ends_its_waiter_for_certain(start_node):
+    closed = threading.Event()
+    node = start_node(lambda: closed.wait() and "", answer("412 precondition-failed"))
+    client = kvorum.Client(node.config)
+    threading.Thread(target=lambda: (wait_until(lambda: node.requests), client.close(), closed.set())).start()
+    with pytest.raises(kvorum.NotDoneError, match="closed"), client.keyspace().lock("a", ttl=600):
+        pass
+    assert node.requests[0]["writer"] == node.requests[1]["writer"]
 
 
 def test_a_lock_without_renewals_is_lost_before_its_ttl(start_node, connect):

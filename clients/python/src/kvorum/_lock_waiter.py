@@ -19,6 +19,7 @@ from ._failure import Failure, refusal
 from ._line import LineWait
 from ._lock_requests import LockRequests
 from ._operations import NO_ETAG, Delete, Entry, Get, Operation, Put
+from ._sender import CLOSED
 
 _MAX_POLL_INTERVAL = 30
 
@@ -73,28 +74,40 @@ class LockWaiter:
                 return await self._put_in_line(put, call, line)
             return bool(await self._requests.sender().runtime.shield(partial(self._put, put, call, time.monotonic())))
         except Failure as failure:
-            if self._has_lines and failure.type in ("bad-parameter", "not-available") and not failure.in_doubt:
+            if self._has_lines and failure.type in ("bad-parameter", "not-available"):
                 self._has_lines = False
+                self._in_doubt |= failure.in_doubt
                 return await self._try_to_take(line)
             self._note_failure(failure)
             return False
 
     async def _put_in_line(self, put: Put, call: Call, line: LineWait) -> bool:
-        """A cancellation ends the wait at once. The put is then repeated, to learn whether it has taken the lock."""
+        """A cancellation or the client's end cuts the wait short. The put is then repeated to learn its outcome."""
 
-        async def repeat() -> None:
+        async def repeat() -> int:
             line.leave()
-            call.deadline = self._requests.call_for(put).deadline
+            call.deadline, call.outlives_client = self._requests.call_for(put).deadline, True
+            self._not_before.clear()
+            return await self._put(put, call, sent_at)
+
+        async def repeat_quietly() -> None:
             with suppress(Failure):  # the lock may stay taken until its TTL, and the cancellation goes on
-                await self._put(put, call, sent_at)
+                await repeat()
 
         call.line, sent_at = line, time.monotonic()
+        sender = self._requests.sender()
         try:
             etag = await self._put(put, call, sent_at)
-        except Failure, GeneratorExit:
+        except Failure as failure:
+            if not (failure.in_doubt and sender.pool.is_closed):
+                raise
+            if etag := await repeat():
+                await self._requests.release(etag)
+            raise refusal(CLOSED) from None
+        except GeneratorExit:
             raise
         except BaseException:
-            await self._requests.sender().runtime.shield(repeat)
+            await sender.runtime.shield(repeat_quietly)
             raise
         return bool(etag) and (time.monotonic() - sent_at < self._requests.ttl / 5 or await self._renew(etag))
 

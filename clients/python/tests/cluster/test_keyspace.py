@@ -4,6 +4,7 @@ import asyncio
 import math
 import secrets
 import threading
+import time
 import zlib
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace

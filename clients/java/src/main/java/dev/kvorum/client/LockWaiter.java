@@ -29,6 +29,12 @@ final class LockWaiter {
 
   private static final long REQUEST_NANOS_MAX = Duration.ofSeconds(50).toNanos();
 
+  /**
+   * The first request is short, so that the caller soon learns why it has to wait. But it outlasts
+   * the gap that a line leaves for clients that poll: its last try would take that gap from them.
+   */
+  private static final long FIRST_REQUEST_NANOS = Duration.ofMillis(1500).toNanos();
+
   /** Looked up once, as the name of the host may take long. */
   private static final byte[] SELF = Operation.utf8(self());
 
@@ -84,8 +90,8 @@ final class LockWaiter {
     boolean isTold = false;
     Optional<KvorumException> obstacle = Optional.empty();
     while (true) {
-      // The first request is answered at once, so that the caller learns why it has to wait.
-      long requestNanos = isTold ? requestNanos(waitNanos) : 0;
+      long requestNanos =
+          isTold ? requestNanos(waitNanos) : Math.min(FIRST_REQUEST_NANOS, waitNanos / 2);
       long sentNanos = System.nanoTime();
       if (obstacle.isEmpty()) {
         try {
@@ -180,7 +186,7 @@ final class LockWaiter {
       throw stopped();
     }
     timer.granted();
-    if (hasLines && requestNanos > 0 && timer.nanosToRenewal() <= 0) {
+    if (hasLines && timer.nanosToRenewal() <= 0) {
       renewAfterWait(reply.version().get());
     }
     return reply.version().get();

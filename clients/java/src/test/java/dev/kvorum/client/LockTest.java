@@ -99,18 +99,17 @@ class LockTest {
 
   @Test
   void aLongWaitInLineEndsWithARenewal() throws IOException {
-    Iterator<String> answers = List.of(HELD, HOLDER, TAKEN, ScriptedNode.ok(7, "")).iterator();
     try (var node =
             new ScriptedNode(
                 request -> {
-                  if (request.parameter("wait").equals("10000ms")) {
+                  if (request.head().startsWith("PUT")) {
                     LockSupport.parkNanos(Duration.ofMillis(2100).toNanos());
                   }
-                  return answers.hasNext() ? answers.next() : FREED;
+                  return request.head().startsWith("DELETE") ? FREED : ScriptedNode.ok(7, "");
                 });
         Lock lock = node.keyspace().lock("a", Duration.ofSeconds(10), TTL)) {
-      assertEquals(List.of("1ms", "", "10000ms", ""), node.parameters("wait"));
-      assertTrue(node.requests.get(3).head().startsWith("PATCH") && lock.isHeld());
+      assertEquals(List.of("1500ms", ""), node.parameters("wait"));
+      assertTrue(node.requests.get(1).head().startsWith("PATCH") && lock.isHeld());
     }
   }
 
@@ -128,9 +127,22 @@ class LockTest {
             })) {
       assertThrows(NotDoneException.class, () -> node.keyspace().lock("a", TTL, TTL));
       assertTrue(Thread.interrupted());
-      assertEquals(List.of("1ms", "", "10000ms", "1ms", ""), node.parameters("wait"));
+      assertEquals(List.of("1500ms", "", "10000ms", "1ms", ""), node.parameters("wait"));
       assertEquals(node.parameters("writer").get(2), node.parameters("writer").get(3));
       assertTrue(node.requests.get(4).head().startsWith("DELETE"));
+    }
+  }
+
+  @Test
+  void theRepeatsOfAWaitThatBreaksGetOnlyTheTimeout() throws IOException {
+    try (var node = new ScriptedNode(HELD, HOLDER, ScriptedNode.BREAK)) {
+      Keyspace shop = node.client().timeout(Duration.ofSeconds(2)).build().keyspace("shop");
+      Thread waiter = Thread.currentThread();
+      long began = System.nanoTime();
+      CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS).execute(waiter::interrupt);
+      assertThrows(OutcomeUnknownException.class, () -> shop.lock("a", TTL, TTL));
+      assertTrue(Thread.interrupted());
+      assertTrue(System.nanoTime() - began < Duration.ofSeconds(10).toNanos());
     }
   }
 
@@ -247,7 +259,7 @@ class LockTest {
       assertThrows(
           NotDoneException.class, () -> client.join().keyspace("shop").lock("a", TTL, TTL));
 
-      assertEquals("DELETE /kv/shop/a", node.requests.get(1).line());
+      assertEquals("DELETE /kv/shop/a", node.requests.get(node.requests.size() - 1).line());
     }
   }
 
@@ -274,6 +286,7 @@ class LockTest {
   void anInterruptEndsTheWaitForANodeThatRefuses() throws Exception {
     try (var node = interruptingNode(problem(503, "no-leader"), problem(503, "no-leader"), FREED);
         Kvorum client = node.client().build()) {
+      node.lacksLines = true; // an interrupt cuts a wait in line short, and its answer is lost
       assertTimeout(
           Duration.ofSeconds(30),
           () ->

@@ -122,6 +122,10 @@ public final class Call implements AutoCloseable {
   /** From now on the request waits in the line of its key, if there is a wait. */
   public void waitIn(Optional<LineWait> line) {
     exchanges.waitIn(line);
+    line.ifPresent(
+        wait ->
+            repeatOnlyAfter(
+                failure -> System.nanoTime() - (deadlineNanos - wait.unusedNanos()) < 0));
   }
 
   /** From now on the call needs a place among the {@link LockWaits} once it has met a lock. */

@@ -15,6 +15,8 @@ public final class LineWait {
   private final long nanos;
   private boolean isOver;
   private @Nullable Connection waiting;
+  private long beganNanos;
+  private long waitedNanos;
 
   /**
    * @param sinceNanos when the waiter began, which keeps its place from one request to the next
@@ -45,14 +47,21 @@ public final class LineWait {
     }
     isOver = true;
     waiting = connection;
+    beganNanos = System.nanoTime();
     return nanos;
   }
 
   /** Ends an attempt that has waited. Returns false if its connection was closed. */
   synchronized boolean endAttempt() {
+    waitedNanos = System.nanoTime() - beganNanos;
     boolean isOpen = waiting != null;
     waiting = null;
     return isOpen;
+  }
+
+  /** The part of the wait that the first attempt hasn't used, and that repeats don't get. */
+  synchronized long unusedNanos() {
+    return Math.max(0, nanos - waitedNanos);
   }
 
   Request addTo(Request request, long waitNanos) {

@@ -33,6 +33,8 @@ import java.util.function.Function;
 /** Leads the reads and writes of clients through the last stages of admission. Any thread. */
 public final class AdmittingStore implements KeyValueStore {
 
+  private static final int SHARED_DELETION_ROWS_MAX = 256;
+
   private final KeyspaceStores stores;
   private final Clock clock;
   private final Sharing sharing;
@@ -149,7 +151,16 @@ public final class AdmittingStore implements KeyValueStore {
 
   @Override
   public Outcome.OfWrite deleteKeys(String keyspace, DeleteKeys command, long deadlineNanos) {
-    return storeOf(keyspace).deleteKeys(keyspace, command, deadlineNanos);
+    // A deletion has one command under way in each shard, so short ones hold up no other user.
+    int rowsMax =
+        sharing.isShared()
+            ? Math.min(command.rowsMax(), SHARED_DELETION_ROWS_MAX)
+            : command.rowsMax();
+    return storeOf(keyspace)
+        .deleteKeys(
+            keyspace,
+            new DeleteKeys(command.hashes(), command.range(), command.upToVersion(), rowsMax),
+            deadlineNanos);
   }
 
   @Override

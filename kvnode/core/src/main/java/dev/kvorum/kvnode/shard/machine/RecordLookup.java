@@ -50,8 +50,8 @@ public final class RecordLookup {
   /** Finds only a write that the shard would not apply again: it has a record, or a later one. */
   public static RecordLookup ofRepeat(Command.Write write) {
     RecordLookup any = of(write);
-    return new RecordLookup(
-        any.hash, any.id, Integer.MAX_VALUE, any.writes); // no record is so large
+    // It claims more operations than any record has, so that it can't replace an earlier one.
+    return new RecordLookup(any.hash, any.id, Integer.MAX_VALUE, any.writes);
   }
 
   /** The hash that its command is routed by. */

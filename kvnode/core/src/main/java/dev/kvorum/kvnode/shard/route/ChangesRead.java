@@ -21,7 +21,7 @@ record ChangesRead(
   @Override
   public Attempt<ChangesResult> send(ShardDescriptor shard, int attempt, long deadlineNanos) {
     Shard replica =
-        request.bytesMax() == ChangesRequest.SMALL_PAGE_BYTES && attempt == 0
+        request.isForNextChange() && attempt == 0
             ? replicas.selectLeaderIfSound(shard)
             : replicas.selectAny(shard, attempt);
     // One that waits for a change may take all the time; if it fails, the next request avoids it.

@@ -31,7 +31,7 @@ public record KeyWait(
   /** After a call that was in vain. A former leader may go on calling for a moment. */
   private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
-  /** The one who has sent the request. */
+  /** The connection of the request, which the HTTP server watches during a wait. */
   @FunctionalInterface
   public interface Client {
 

@@ -79,12 +79,14 @@ public record RangeDeletion(
       return new Unknown();
     }
     Optional<KeyRange> rest = inShards.rest();
-    if (rest.isPresent() && inShards.deleted() == 0 && call.mayGoOn()) {
-      return deletePages(call, range, first, 0);
+    long deleted = inShards.deleted();
+    if (rest.isEmpty() || (deleted > 0 && call.isOver())) {
+      return new Deleted(deleted, rest);
     }
-    return rest.isEmpty() || inShards.deleted() > 0 && call.isOver()
-        ? new Deleted(inShards.deleted(), rest)
-        : deletePages(call, rest.get(), read(call, rest.get()), inShards.deleted());
+    // The shards can't go on by themselves. If they haven't even begun, the first page still holds.
+    return deleted == 0 && call.mayGoOn()
+        ? deletePages(call, range, first, 0)
+        : deletePages(call, rest.get(), read(call, rest.get()), deleted);
   }
 
   private Result deletePages(Call call, KeyRange range, ScanResult first, long deletedBefore) {

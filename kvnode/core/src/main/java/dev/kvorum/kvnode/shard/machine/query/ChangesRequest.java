@@ -52,6 +52,11 @@ public record ChangesRequest(
     return rowsMax > 0;
   }
 
+  /** Whether its reader has caught up. Only such a reader asks for a small page. */
+  public boolean isForNextChange() {
+    return bytesMax == SMALL_PAGE_BYTES;
+  }
+
   /** Whether the reader has room for a page with so many bytes of keys and values. */
   public boolean hasRoomFor(int bytes) {
     return bytesMax != SMALL_PAGE_BYTES || bytes <= 2 * SMALL_PAGE_BYTES;

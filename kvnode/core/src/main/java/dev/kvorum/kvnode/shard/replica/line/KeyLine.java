@@ -59,8 +59,8 @@ final class KeyLine {
     usedNanos = now;
   }
 
-  void expectLastTry() {
-    gaps.expectLastTry();
+  void expectLastTry(long now) {
+    gaps.expectLastTry(now);
   }
 
   /** The key was written, or has expired. */

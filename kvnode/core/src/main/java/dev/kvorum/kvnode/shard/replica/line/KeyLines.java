@@ -83,7 +83,7 @@ public final class KeyLines {
         if (session != null) {
           remove(session, leave.ticket(), now)
               .filter(_ -> leave.triesOnceMore())
-              .ifPresent(place -> place.line().expectLastTry());
+              .ifPresent(place -> place.line().expectLastTry(now));
         }
         reply.accept(LineReply.DONE);
       }

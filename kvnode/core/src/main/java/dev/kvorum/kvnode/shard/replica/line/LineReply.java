@@ -9,7 +9,7 @@ public sealed interface LineReply {
 
   LineReply DONE = new Called(List.of());
 
-  /** This replica has no lines, or has lost the places of the node. */
+  /** The node has no places at this replica, and has to search for the leader again. */
   LineReply LOST = new NotServed(new WriteResult.NotLeader(OptionalLong.empty()));
 
   /** These waiters should try now. A join that need not wait gets its own ticket back. */

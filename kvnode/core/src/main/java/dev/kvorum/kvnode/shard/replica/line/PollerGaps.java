@@ -29,9 +29,11 @@ final class PollerGaps {
   private int putsOfTurn;
 
   private int lastTries;
+  private long lastTriesEndNanos;
 
   PollerGaps(long now) {
     dueNanos = now + FIRST_GAP_NANOS;
+    lastTriesEndNanos = now;
   }
 
   void turnGiven() {
@@ -43,15 +45,17 @@ final class PollerGaps {
     putsOfTurn = 0;
   }
 
-  void expectLastTry() {
-    lastTries++;
+  /** A put that doesn't arrive soon was refused on its way. */
+  void expectLastTry(long now) {
+    lastTries = now - lastTriesEndNanos < 0 ? lastTries + 1 : 1;
+    lastTriesEndNanos = now + GAP_NANOS;
   }
 
   /** A put that wants the key to be absent has arrived. */
   void putArrived(long now) {
     if (putsOfTurn > 0) {
       putsOfTurn = 0;
-    } else if (lastTries > 0) {
+    } else if (lastTries > 0 && now - lastTriesEndNanos < 0) {
       lastTries--;
     } else if (!hadGap || !mayHavePollers) {
       // The first in line was there before the poller.

@@ -92,6 +92,8 @@ class ExtremeValuesLiveTest {
     tryAll(healthy, refusedNow);
     // The API server accepts a StatefulSet with volumes of no size, but creates none of them.
     accepted.removeIf(each -> each.toString().equals("KVCluster spec.storage.size = \"0\""));
+    // A keyspace waits for a cluster that is missing, also for one whose name no cluster can have.
+    accepted.removeIf(each -> each.toString().startsWith("KVKeyspace spec.cluster = "));
     assertEquals(List.of(), accepted, "the current CRDs accept what has worked");
   }
 

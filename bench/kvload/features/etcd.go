@@ -30,13 +30,14 @@ func (s etcdStore) putExpiring(key string, ttl time.Duration) {
 
 func (s etcdStore) get(key string) { must(s.client.Get(ctx, key)) }
 
+// transfer doesn't use the default isolation, whose reads fail at a member that is behind.
 func (s etcdStore) transfer(from, to string) {
 	must(concurrency.NewSTM(s.client, func(tx concurrency.STM) error {
 		one, other := tx.Get(from), tx.Get(to)
 		tx.Put(from, other)
 		tx.Put(to, one)
 		return nil
-	}))
+	}, concurrency.WithIsolation(concurrency.RepeatableReads)))
 }
 
 func (s etcdStore) newLock(key string) func() func() {

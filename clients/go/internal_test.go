@@ -84,9 +84,12 @@ func FuzzALineKeepsItsBytes(f *testing.F) {
 	})
 }
 
-func FuzzAPlainResultIsReadAsJSON(f *testing.F) {
-	for _, line := range []string{`{"status":201,"etag":"\"8\""}` + "\n", `{"status":200,"etag":"\"8\"","value":"Ada"}` + "\n"} {
-		if !new(row).parsePlainResult([]byte(line)) {
+func FuzzAPlainRowIsReadAsJSON(f *testing.F) {
+	for _, line := range []string{
+		`{"status":201,"etag":"\"8\""}` + "\n", `{"status":200,"etag":"\"8\"","value":"Ada"}` + "\n",
+		`{"key":"a","value":"","etag":"\"8\""}` + "\n", `{"type":"put","key":"a","value64":"AP8","etag":"\"8\""}`,
+	} {
+		if !new(row).parsePlain([]byte(line)) {
 			f.Errorf("%q doesn't count as plain", line)
 		}
 		for at := range line {
@@ -99,7 +102,7 @@ func FuzzAPlainResultIsReadAsJSON(f *testing.F) {
 	f.Fuzz(func(t *testing.T, line string) {
 		var got, want row
 		gotErr, wantErr := got.parse([]byte(line)), json.Unmarshal([]byte(line), &want)
-		if (gotErr == nil) != (wantErr == nil) || got.Status != want.Status || !reflect.DeepEqual(got.entry(), want.entry()) {
+		if (gotErr == nil) != (wantErr == nil) || got.Status != want.Status || got.Type != want.Type || !reflect.DeepEqual(got.entry(), want.entry()) {
 			t.Errorf("got %+v and %v, want %+v and %v", got, gotErr, want, wantErr)
 		}
 	})

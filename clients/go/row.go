@@ -39,38 +39,67 @@ func (b *encodedBytes) UnmarshalText(text []byte) (err error) {
 
 // parse reads a line of JSON. The row may refer to the line's bytes.
 func (r *row) parse(line []byte) error {
-	if r.parsePlainResult(line) {
+	if r.parsePlain(line) {
 		return nil
 	}
 	*r = row{}
 	return json.Unmarshal(line, r)
 }
 
-// parsePlainResult reads the usual result of a line of a batch, for which encoding/json would take a fifth
-// of a busy client's time. It returns false for any other form than this one, whose value is optional:
+// parsePlain reads the usual lines of batches, scans and watches, for which encoding/json would take most
+// of a busy client's time. It returns false unless the members come in one of these orders, and have no escapes:
 //
-//	{"status":200,"etag":"\"8\"","value":"text without escapes"}
-func (r *row) parsePlainResult(line []byte) bool {
-	rest, ok := bytes.CutPrefix(line, []byte(`{"status":20`))
-	if !ok || len(rest) == 0 || !isDigit(rest[0]) {
+//	{"status":200,"etag":"\"8\"","value":"text"}
+//	{"type":"put","key":"text","value64":"AP8","etag":"\"8\""}
+func (r *row) parsePlain(line []byte) bool {
+	rest, isObject := bytes.CutPrefix(line, []byte("{"))
+	members := plainMembers(rest)
+	switch {
+	case members.skip(`"status":200,`):
+		r.Status = 200
+	case members.skip(`"status":201,`):
+		r.Status = 201
+	}
+	r.Type = string(members.next(`"type":"`, `"`))
+	r.Key = string(members.next(`"key":"`, `"`))
+	etag := members.next(`"etag":"\"`, `\""`)
+	if encoded := members.next(`"value64":"`, `"`); encoded == nil {
+		r.Value64 = members.next(`"value":"`, `"`)
+	} else if r.Value64.UnmarshalText(encoded) != nil {
 		return false
 	}
-	r.Status = 200 + int(rest[0]-'0')
-	if rest, ok = bytes.CutPrefix(rest[1:], []byte(`,"etag":"\"`)); !ok {
-		return false
+	if etag == nil {
+		etag = members.next(`"etag":"\"`, `\""`)
 	}
-	etag, rest, ok := bytes.Cut(rest, []byte(`\""`))
-	if !ok || slices.ContainsFunc(etag, func(b byte) bool { return !isDigit(b) }) {
-		return false
-	}
-	r.ETag = string(etag)
-	if quoted, hasValue := bytes.CutPrefix(rest, []byte(`,"value":"`)); hasValue {
-		r.Value64, rest, _ = bytes.Cut(quoted, []byte(`"`))
-		if !utf8.Valid(r.Value64) || slices.ContainsFunc(r.Value64, func(b byte) bool { return b < ' ' || b == '\\' }) {
-			return false
-		}
-	}
-	return string(rest) == "}\n"
+	r.ETag = `"` + string(etag) + `"`
+	return isObject && etag != nil && (string(members) == "}\n" || string(members) == "}")
 }
 
-func isDigit(b byte) bool { return '0' <= b && b <= '9' }
+// plainMembers is the rest of a JSON object, from the start of a member or from the closing brace.
+type plainMembers []byte
+
+func (m *plainMembers) skip(text string) (found bool) {
+	*m, found = bytes.CutPrefix(*m, []byte(text))
+	return found
+}
+
+// next takes the next member if it is plain text between begin and end, and returns that text. Otherwise it returns nil.
+func (m *plainMembers) next(begin, end string) []byte {
+	rest := *m
+	if !rest.skip(begin) {
+		return nil
+	}
+	text, rest, _ := bytes.Cut(rest, []byte(end))
+	if !utf8.Valid(text) || slices.ContainsFunc(text, func(b byte) bool { return b < ' ' || b == '\\' || b == '"' }) {
+		return nil
+	}
+	switch {
+	case bytes.HasPrefix(rest, []byte(`,"`)):
+		*m = rest[1:]
+	case bytes.HasPrefix(rest, []byte("}")):
+		*m = rest
+	default:
+		return nil
+	}
+	return text
+}

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"cmp"
 	"context"
-	"encoding/json"
 	"io"
 	"log/slog"
 	"net/http"
@@ -98,7 +97,7 @@ func (s *stream) read(ctx context.Context, at *position, emit func(Event) bool) 
 // event returns no type for heartbeats, and for the events of newer nodes.
 func (s *stream) event(name, data string) (Event, error) {
 	var r row
-	err := json.Unmarshal([]byte(data), &r)
+	err := r.parse([]byte(data))
 	switch {
 	case name == "listed":
 		return Event{Type: EventListed}, nil

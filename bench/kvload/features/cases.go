@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 )
@@ -112,7 +113,7 @@ func largeRange(s store, _ func() store) map[string]figures {
 		keys[i] = fmt.Sprintf("%s%07d", prefix, i)
 	}
 	for some := range slices.Chunk(keys, 125) { // etcd takes 128 at most
-		s.putAll(some, make([]byte, 128))
+		s.putAll(some, []byte(strings.Repeat(rand.Text(), 5)[:128]))
 	}
 	ofAllKeys := func(times int, work func(string) int) figures {
 		return medianOf(times, timed(func() {

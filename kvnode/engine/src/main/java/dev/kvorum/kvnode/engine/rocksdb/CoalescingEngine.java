@@ -7,7 +7,6 @@ import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.engine.MemoryShare;
 import dev.kvorum.kvnode.engine.StepSize;
 import dev.kvorum.kvnode.engine.View;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
@@ -126,7 +125,7 @@ final class CoalescingEngine extends DelegatingEngine {
         + (change instanceof Batch.Put put ? put.value().length : 0);
   }
 
-  /** In the order of the keys, which a memtable takes fastest. Any thread. */
+  /** Any thread. */
   void writePending() {
     if (!hasPending) {
       return;
@@ -135,7 +134,6 @@ final class CoalescingEngine extends DelegatingEngine {
       if (hasPending) {
         var batch = new Batch(pendingIndex);
         pending.values().forEach(each -> batch.add(each.change()));
-        batch.changes().sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));
         below.applyOrHold(batch);
         memory.add(-bytes);
         synchronized (lookups) {

@@ -11,6 +11,9 @@ import dev.kvorum.kvnode.engine.disk.ReferenceCount;
 import dev.kvorum.kvnode.engine.disk.ReplicaName;
 import dev.kvorum.kvnode.engine.disk.StoredKey;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
@@ -311,8 +314,11 @@ final class ColumnFamily {
     }
   }
 
+  /** A memtable takes keys fastest in their order. The changes of one key keep theirs. */
   private void add(Batch batch, WriteBatch writes) throws RocksDBException {
-    for (Change change : batch.changes()) {
+    List<Change> sorted = new ArrayList<>(batch.changes());
+    sorted.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));
+    for (Change change : sorted) {
       switch (change) {
         case Put(byte[] key, byte[] value) -> writes.put(handle, StoredKey.of(key), value);
         case Delete(byte[] key) -> writes.delete(handle, StoredKey.of(key));

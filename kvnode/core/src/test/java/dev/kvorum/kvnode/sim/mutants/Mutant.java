@@ -16,7 +16,6 @@ import static dev.kvorum.kvnode.sim.Scenario.Kind.TRANSACTED;
 
 import dev.kvorum.kvnode.sim.Scenario;
 import dev.kvorum.kvnode.sim.world.SimFaults;
-import java.lang.classfile.CodeBuilder;
 import java.util.List;
 
 /**
@@ -549,16 +548,9 @@ public enum Mutant {
   /** A line never leaves its key free for clients that poll. */
   LEAVES_POLLERS_NO_GAP(WaitMutations.leavesNoGap()),
   /** A shard deletes keys that were written after the deletion began (safety rule A21). */
-  DELETES_NEW_KEYS_OF_A_RANGE(
-      COUNTED, Mutation.returns("shard.machine.RangeProcessor", "isCovered", true)),
+  DELETES_NEW_KEYS_OF_A_RANGE(COUNTED, RangeMutations.coversAllVersions()),
   /** A shard deletes keys that a transaction has locked (safety rule A21). */
-  DELETES_A_RANGE_PAST_LOCKS(
-      COUNTED,
-      Mutation.skips(
-          "shard.machine.RangeProcessor",
-          "apply",
-          "shard.machine.LockTable.isEmpty",
-          CodeBuilder::iconst_1)),
+  DELETES_A_RANGE_PAST_LOCKS(COUNTED, RangeMutations.ignoresLocks()),
 
   /** Disks report a force as done, but do nothing. */
   DISKS_LIE(SimFaults.Honesty.LYING),

@@ -91,7 +91,8 @@ final class NodeWaiters {
         return;
       }
       for (long ticket : tickets) {
-        if (byTicket.get(ticket) instanceof LinePlace place) {
+        LinePlace place = byTicket.get(ticket);
+        if (place != null) {
           place.call();
         } else {
           sendLeave(leader, ticket, false); // the first one may have got lost
@@ -129,7 +130,8 @@ final class NodeWaiters {
 
   synchronized void remove(LinePlace place) {
     byTicket.remove(place.ticket());
-    if (sessionOf.remove(place) instanceof Session session) {
+    Session session = sessionOf.remove(place);
+    if (session != null) {
       Objects.requireNonNull(listened.get(session)).remove(place);
     }
   }

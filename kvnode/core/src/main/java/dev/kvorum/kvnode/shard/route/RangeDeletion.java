@@ -64,16 +64,17 @@ public record RangeDeletion(
   public Result run(String keyspace, KeyRange range, long deadlineNanos) {
     var call = new Call(this, keyspace, deadlineNanos);
     ScanResult first = read(call, range);
+    Optional<KeyspaceLayout> layout = store.layout(keyspace);
     if (!(first instanceof ScanResult.Page page)
         || page.more().isEmpty()
         || page.rows().isEmpty()
         || store.isLeaderless(keyspace)
-        || !(store.layout(keyspace).orElse(null) instanceof KeyspaceLayout layout)) {
+        || layout.isEmpty()) {
       return deletePages(call, range, first, 0);
     }
     var inShards =
         new ShardDeletion(
-            call, new KeyRange(page.rows().getFirst().key(), range.end()), layout.shards());
+            call, new KeyRange(page.rows().getFirst().key(), range.end()), layout.get().shards());
     inShards.run();
     if (inShards.isUnknown()) {
       return new Unknown();

@@ -176,7 +176,13 @@ public final class LockClient {
         () -> waits.orElseThrow().send(waitNanos, wait -> wait.put(put, 0), end);
     Optional<WaitSender.Sent> sent = send.get();
     if (put.isRepeatable()) {
-      context.events().after(random.nextLong(TTL_NANOS), send::get);
+      context
+          .events()
+          .after(
+              random.nextLong(TTL_NANOS),
+              () -> {
+                var _ = send.get();
+              });
     }
     context
         .events()

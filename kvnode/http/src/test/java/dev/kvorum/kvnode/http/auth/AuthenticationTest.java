@@ -322,8 +322,10 @@ class AuthenticationTest {
     Response answer =
         servers.ports.client(
             method + " /kv/default?prefix=orders/" + limit + ClosedServers.bearer(token));
-    assertTrue(answer.text().contains("\"cursor\":\""), answer::text);
+    String end = method.equals("GET") ? "\"cursor\":\"" : "has ended during the request";
+    assertTrue(answer.text().contains(end), answer::text);
     assertEquals(1, pages.get());
+    assertEquals(5_000, servers.ports.store.rows.size());
   }
 
   /** The lines have one key, so each begins when the one before it has ended. */

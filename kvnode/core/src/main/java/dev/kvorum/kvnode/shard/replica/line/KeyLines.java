@@ -156,10 +156,13 @@ public final class KeyLines {
 
   /** A client's command has reached this replica, which proposes it next. */
   public void arrived(byte[] command, long now) {
-    if (!lines.isEmpty()
-        && CommandCodec.isPutOrDelete(command)
-        && CommandCodec.decodeKeys(command) instanceof Command.Write write
-        && lines.get(new HashedKey(write.key())) instanceof KeyLine line) {
+    if (lines.isEmpty()
+        || !CommandCodec.isPutOrDelete(command)
+        || !(CommandCodec.decodeKeys(command) instanceof Command.Write write)) {
+      return;
+    }
+    KeyLine line = lines.get(new HashedKey(write.key()));
+    if (line != null) {
       line.arrived(write, now);
       advance(line, now);
       answerListeners(now);
@@ -167,7 +170,8 @@ public final class KeyLines {
   }
 
   private void noteWrite(byte[] key) {
-    if (!lines.isEmpty() && lines.get(new HashedKey(key)) instanceof KeyLine line) {
+    KeyLine line = lines.isEmpty() ? null : lines.get(new HashedKey(key));
+    if (line != null) {
       written.add(line);
     }
   }
@@ -270,7 +274,7 @@ public final class KeyLines {
   }
 
   private static long bytesOf(Awaited awaited) {
-    return PLACE_BYTES + awaited.key().length;
+    return (long) PLACE_BYTES + awaited.key().length;
   }
 
   private boolean tryReserve(long bytes) {

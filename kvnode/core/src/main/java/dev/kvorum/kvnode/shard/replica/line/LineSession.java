@@ -59,7 +59,8 @@ final class LineSession {
   }
 
   boolean awaitsChange(long ticket) {
-    return places.get(ticket) instanceof Place place && place.awaited() instanceof Awaited.Change;
+    Place place = places.get(ticket);
+    return place != null && place.awaited() instanceof Awaited.Change;
   }
 
   void call(long ticket) {

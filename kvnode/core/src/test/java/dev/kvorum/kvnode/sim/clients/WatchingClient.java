@@ -285,19 +285,22 @@ public final class WatchingClient {
                 .formatted(copy.get(key), key, stored));
       }
     }
+    var checker = new RunChecker(context, nodes);
     for (String key :
         context.scenario().has(Feature.TRANSACTIONS)
             ? TransactionHistory.NOTES
             : List.<String>of()) {
-      Optional<Long> stored = new RunChecker(context, nodes).storedVersion(key);
+      Optional<Long> stored = checker.storedVersion(key);
       if (!stored.equals(Optional.ofNullable(copy.get(key)))) {
         return Optional.of(
             "a watching client has %s of %s, and the store %s"
                 .formatted(copy.get(key), key, stored));
       }
     }
+    // A lock without a TTL stays if its holder never heard that it had got it.
     return copy.keySet().stream()
         .filter(key -> LockClient.isLock(SimClient.bytes(key)))
+        .filter(key -> !checker.storedVersion(key).equals(Optional.of(copy.get(key))))
         .findFirst()
         .map(key -> "a watching client still has " + key);
   }

@@ -139,10 +139,10 @@ class WaitProcessTest {
 
   @Test
   void aNodeThatStopsSendsItsWaitersAwayAndOthersKeepWaiting() throws Exception {
-    ask(0, "PUT stop");
+    assertEquals(201, ask(0, "PUT stop").status());
     try (var here = letWait(2, "PUT stop?wait=5m" + FREE);
         var elsewhere = letWait(1, "PUT stop?wait=5m" + FREE)) {
-      assertEquals(0, cluster.stop(2));
+      cluster.stop(2);
       assertEquals(503, here.read().status());
       ask(0, "DELETE stop");
       assertEquals(201, elsewhere.read().status());

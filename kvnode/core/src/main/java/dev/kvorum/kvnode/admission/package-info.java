@@ -43,7 +43,7 @@
  *         <li>{@code TransferPace} refuses nothing, but lets long responses rest while other
  *             threads wait for a processor.
  *         <li>{@code WatchMemory}: {@code watch-memory}.
- *         <li>{@code NodeWaiters}: {@code waiters}.
+ *         <li>{@code WaitService}, and {@code KeyLines} at the leader: {@code waiters}.
  *         <li>{@code ScanMemory}: {@code scan-memory}.
  *         <li>{@code SuspendableStore} and {@code WriteRequest}: {@code node-was-away}.
  *         <li>{@code TransactionCoordinator}: {@code transaction-memory}.

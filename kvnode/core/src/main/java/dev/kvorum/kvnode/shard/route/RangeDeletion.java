@@ -64,12 +64,14 @@ public record RangeDeletion(
   public Result run(String keyspace, KeyRange range, long deadlineNanos) {
     var call = new Call(this, keyspace, deadlineNanos);
     ScanResult first = read(call, range);
-    Optional<KeyspaceLayout> layout = store.layout(keyspace);
     if (!(first instanceof ScanResult.Page page)
         || page.more().isEmpty()
         || page.rows().isEmpty()
-        || store.isLeaderless(keyspace)
-        || layout.isEmpty()) {
+        || store.isLeaderless(keyspace)) {
+      return deletePages(call, range, first, 0);
+    }
+    Optional<KeyspaceLayout> layout = store.layout(keyspace);
+    if (layout.isEmpty()) {
       return deletePages(call, range, first, 0);
     }
     var inShards =

@@ -38,7 +38,7 @@ func (k *Keyspace) Lock(ctx context.Context, key string, ttl time.Duration) (*Lo
 // TryLock fails with [ErrLocked] if the lock is held. After [ErrOutcomeUnknown], of Lock too, the lock
 // may stay taken until its TTL.
 func (k *Keyspace) TryLock(ctx context.Context, key string, ttl time.Duration) (*Lock, error) {
-	return k.tryLock(ctx, key, ttl, newHolder(), call{})
+	return k.tryLock(ctx, key, ttl, newHolder(), nil, nil)
 }
 
 func newHolder() string {
@@ -46,8 +46,8 @@ func newHolder() string {
 	return fmt.Sprintf("process %d on %s (%s)", os.Getpid(), host, rand.Text())
 }
 
-// tryLock sends its put with a copy of the base call, which may name a line and the waits of earlier requests.
-func (k *Keyspace) tryLock(ctx context.Context, key string, ttl time.Duration, holder string, base call) (*Lock, error) {
+// tryLock takes the waits of a waiter's earlier requests, and its wait in line. Both may be nil.
+func (k *Keyspace) tryLock(ctx context.Context, key string, ttl time.Duration, holder string, waits retryAfters, line *lineWait) (*Lock, error) {
 	if ttl < time.Second || ttl == NoTTL {
 		return nil, errors.New("kvorum: a lock needs a TTL of at least a second")
 	}
@@ -59,8 +59,8 @@ func (k *Keyspace) tryLock(ctx context.Context, key string, ttl time.Duration, h
 	l.unlock = sync.OnceValue(l.release)
 	taken, givenUp := make(chan error), make(chan struct{})
 	go func() { // it outlasts the context, to free a lock that nobody waits for any more
-		err := l.take(holder, base)
-		if err == nil && ctx.Err() != nil && base.line != nil {
+		err := l.take(holder, waits, line)
+		if err == nil && ctx.Err() != nil && line != nil {
 			err = cmp.Or(l.Unlock(), ErrConditionFailed)
 		}
 		select {
@@ -75,7 +75,7 @@ func (k *Keyspace) tryLock(ctx context.Context, key string, ttl time.Duration, h
 	select {
 	case err = <-taken:
 	case <-ctx.Done():
-		err = awaitEnd(ctx, taken, base.line)
+		err = awaitEnd(ctx, taken, line)
 		close(givenUp)
 	}
 	if errors.Is(err, ErrConditionFailed) {
@@ -102,13 +102,13 @@ func awaitEnd(ctx context.Context, taken <-chan error, line *lineWait) error {
 }
 
 // take can't know when during its wait it has got the lock. So after a long one it renews the lock first.
-func (l *Lock) take(holder string, base call) error {
+func (l *Lock) take(holder string, waits retryAfters, line *lineWait) error {
 	began := time.Now()
-	err := l.extend(l.ctx, OpPut(l.key, []byte(holder), IfAbsent(), TTL(l.ttl)), base)
-	if err != nil || base.line == nil || time.Since(began) < l.ttl/5 {
+	err := l.extend(l.ctx, OpPut(l.key, []byte(holder), IfAbsent(), TTL(l.ttl)), waits, line)
+	if err != nil || line == nil || time.Since(began) < l.ttl/5 {
 		return err
 	}
-	err = l.extend(l.ctx, OpTouch(l.key, l.ttl, IfMatch(l.etag)), call{})
+	err = l.extend(l.ctx, OpTouch(l.key, l.ttl, IfMatch(l.etag)), nil, nil)
 	if errors.Is(err, ErrNotFound) || errors.Is(err, ErrConditionFailed) {
 		return ErrConditionFailed
 	}
@@ -136,7 +136,7 @@ func (l *Lock) Unlock() error { return l.unlock() }
 func (l *Lock) release() error {
 	loss := context.Cause(l.Context())
 	l.end(nil)
-	_, err := l.send(context.WithoutCancel(l.ctx), OpDelete(l.key, IfMatch(l.etag)), call{})
+	_, err := l.send(context.WithoutCancel(l.ctx), OpDelete(l.key, IfMatch(l.etag)), nil, nil)
 	return cmp.Or(loss, lossBy(err), err)
 }
 
@@ -147,7 +147,7 @@ func (l *Lock) renew() {
 		inTime, cancel := context.WithDeadline(l.ctx, until)
 		err := l.keyspace.client.sleep(inTime, max(time.Until(until)-l.ttl/5*2, l.ttl/50))
 		if err == nil {
-			err = l.extend(inTime, OpTouch(l.key, l.ttl, IfMatch(l.etag)), call{})
+			err = l.extend(inTime, OpTouch(l.key, l.ttl, IfMatch(l.etag)), nil, nil)
 		}
 		if loss := lossBy(err); loss != nil {
 			l.end(loss)
@@ -158,9 +158,9 @@ func (l *Lock) renew() {
 
 // extend counts from the sending of its request. Otherwise a late answer would prolong a lock that
 // another has by then.
-func (l *Lock) extend(ctx context.Context, op Op, base call) error {
+func (l *Lock) extend(ctx context.Context, op Op, waits retryAfters, line *lineWait) error {
 	until := time.Now().Add(l.ttl / 5 * 3)
-	entry, err := l.send(ctx, op, base)
+	entry, err := l.send(ctx, op, waits, line)
 	if err != nil {
 		return err
 	}
@@ -175,10 +175,10 @@ func (l *Lock) extend(ctx context.Context, op Op, base call) error {
 
 // send never joins the request with others: nodes keep a reserve of the rate limit for single renewals
 // and releases.
-func (l *Lock) send(ctx context.Context, op Op, c call) (Entry, error) {
+func (l *Lock) send(ctx context.Context, op Op, waits retryAfters, line *lineWait) (Entry, error) {
 	k := l.keyspace
-	c.deadline, c.leader, c.isForLock = deadlineOf(ctx, min(k.client.timeout, l.ttl/5*2)), k.shardOf(l.key).leader, true
-	return k.sendAlone(ctx, op, &c)
+	deadline := deadlineOf(ctx, min(k.client.timeout, l.ttl/5*2))
+	return k.sendAlone(ctx, op, &call{deadline: deadline, leader: k.shardOf(l.key).leader, waits: waits, line: line, isForLock: true})
 }
 
 func lossBy(err error) error {

@@ -53,7 +53,7 @@ func (w *waiter) try(ctx context.Context, ttl time.Duration) (*Lock, error) {
 	}()
 	for !w.onlyPolls {
 		line, began := newLineWait(untilClosed, w.since), time.Now()
-		lock, err := w.keyspace.tryLock(ctx, w.key, ttl, w.holder, call{waits: w.waits, line: line})
+		lock, err := w.keyspace.tryLock(ctx, w.key, ttl, w.holder, w.waits, line)
 		w.onlyPolls = lacksLines(err)
 		if err == ErrLocked && line.duration >= minLineWait && time.Since(began) >= line.duration && untilClosed.Err() == nil {
 			w.pauses = backoff{}
@@ -61,7 +61,7 @@ func (w *waiter) try(ctx context.Context, ttl time.Duration) (*Lock, error) {
 			return lock, err
 		}
 	}
-	return w.keyspace.tryLock(ctx, w.key, ttl, w.holder, call{waits: w.waits})
+	return w.keyspace.tryLock(ctx, w.key, ttl, w.holder, w.waits, nil)
 }
 
 // awaitRelease polls until the lock may be free, because a read costs less than a write that fails. A

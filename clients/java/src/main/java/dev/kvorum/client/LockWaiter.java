@@ -128,12 +128,14 @@ final class LockWaiter {
     return Math.max(0, Math.min(wanted, waitNanos - waitedNanos));
   }
 
-  /** Returns the present obstacle, or nothing if it is time to try to take the lock. */
+  /**
+   * Returns the present obstacle, or nothing if it is time to try to take the lock. A waiter
+   * returns to the line as soon as a node answers. A read tells that without leaving a doubt.
+   */
   private Optional<KvorumException> poll(KvorumException last) {
     try {
-      return paced(requests::holder)
-          .filter(holder -> !hasLines)
-          .map(holder -> obstacleWith(holder, last));
+      Optional<String> holder = paced(requests::holder);
+      return hasLines ? Optional.empty() : holder.map(name -> obstacleWith(name, last));
     } catch (NotDoneException failed) {
       Optional<Failure> failure = failed.lastFailure();
       if (failure.filter(PollPace::isThrottled).isPresent()) {

@@ -179,14 +179,22 @@ public final class Router implements KeyValueStore {
   @Override
   public Outcome.OfRead read(
       String keyspace, byte[] key, Consistency consistency, long deadlineNanos) {
-    Outcome.OfRead outcome =
-        read(
-            shared,
-            keyspace,
-            PartitionKey.hash(key),
-            (replica, until) -> replica.read(key, consistency, until),
-            deadlineNanos);
+    Outcome.OfRead outcome = readKey(shared, keyspace, key, consistency, deadlineNanos);
     return isClosed(keyspace, outcome) ? new Outcome.KeyspaceNotReady() : outcome;
+  }
+
+  private Outcome.OfRead readKey(
+      RequestRetry.Shared retries,
+      String keyspace,
+      byte[] key,
+      Consistency consistency,
+      long deadlineNanos) {
+    return read(
+        retries,
+        keyspace,
+        PartitionKey.hash(key),
+        (replica, until) -> replica.read(key, consistency, until),
+        deadlineNanos);
   }
 
   private Outcome.OfRead read(
@@ -291,7 +299,7 @@ public final class Router implements KeyValueStore {
             replicas,
             () -> awaitLeader(keyspace, awaited.key()),
             () -> notFound(keyspace));
-    Optional<Outcome.Refusal> refusal = Optional.of(new Outcome.NoLeader());
+    Optional<Outcome.Refusal> refusal;
     try {
       refusal =
           RequestRetry.ofKey(shared, keyspace, PartitionKey.hash(awaited.key()))
@@ -300,15 +308,16 @@ public final class Router implements KeyValueStore {
                   () ->
                       repeat.flatMap(
                           lookup -> callIfRepeat(keyspace, place, lookup, deadlineNanos)));
-    } finally {
-      refusal.ifPresent(_ -> place.close());
+    } catch (Throwable failed) {
+      place.close();
+      throw failed;
     }
-    return refusal
-        .<JoinResult>map(
-            why ->
-                new JoinResult.Refused(
-                    isClosed(keyspace, why) ? new Outcome.KeyspaceNotReady() : why))
-        .orElse(place);
+    if (refusal.isEmpty()) {
+      return place;
+    }
+    place.close();
+    return new JoinResult.Refused(
+        isClosed(keyspace, refusal.get()) ? new Outcome.KeyspaceNotReady() : refusal.get());
   }
 
   /** Returns a refusal if the shard doesn't tell whether the put is a repeat. */
@@ -325,13 +334,8 @@ public final class Router implements KeyValueStore {
   }
 
   private void awaitLeader(String keyspace, byte[] key) {
-    var _ =
-        read(
-            uncounted,
-            keyspace,
-            PartitionKey.hash(key),
-            (replica, until) -> replica.read(key, Consistency.LINEARIZABLE, until),
-            shared.clock().nanos() + ELECTION_NANOS);
+    long deadlineNanos = shared.clock().nanos() + ELECTION_NANOS;
+    var _ = readKey(uncounted, keyspace, key, Consistency.LINEARIZABLE, deadlineNanos);
   }
 
   @Override

@@ -35,8 +35,8 @@ import dev.kvorum.kvnode.shard.machine.time.TimeState;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -270,11 +270,14 @@ public final class KeyValueMachine implements StateMachine {
   public void apply(List<Entry> entries, Applied applied) {
     Entry first = entries.getFirst();
     switch (LogCommand.of(first)) {
-      case LogCommand.Proposed _, LogCommand.OfRaft _ ->
-          applyAll(
-              entries, applied, (entry, batch) -> apply(entry, batch, applied.wantsOutcome(entry)));
-      case DeleteKeys command ->
-          applyAll(entries, applied, (entry, batch) -> deleteKeys(command, entry, batch));
+      case LogCommand.Proposed _, LogCommand.OfRaft _ -> {
+        var batch = new Batch(entries.getLast().index());
+        applyAll(entries, applied, batch, each -> apply(each, batch, applied.wantsOutcome(each)));
+      }
+      case DeleteKeys command -> {
+        var batch = Batch.cold(first.index());
+        applyAll(entries, applied, batch, each -> deleteKeys(command, each, batch));
+      }
       case ShardCommand command -> applied.applied(first, change(command, first.position()));
       case LogCommand.Expire command -> applied.applied(first, expire(command, first));
       case TimeCommand command -> applied.applied(first, changeTime(command, first));
@@ -284,14 +287,13 @@ public final class KeyValueMachine implements StateMachine {
   }
 
   private void applyAll(
-      List<Entry> entries, Applied applied, BiFunction<Entry, Batch, WriteResult> write) {
-    var batch = new Batch(entries.getLast().index());
+      List<Entry> entries, Applied applied, Batch batch, Function<Entry, WriteResult> write) {
     var ends = new WriteResult[entries.size()];
     Counters before = counters;
     for (int i = 0; i < ends.length; i++) {
       Entry entry = entries.get(i);
       switch (entry.kind()) {
-        case COMMAND -> ends[i] = write.apply(entry, batch);
+        case COMMAND -> ends[i] = write.apply(entry);
         case NOOP, MEMBERSHIP -> {} // handled by Raft
         case SHARD -> throw new Invariant.Broken("a shard command is a batch of its own");
       }
@@ -572,10 +574,9 @@ public final class KeyValueMachine implements StateMachine {
       return new WriteResult.KeyNotInShard();
     }
     beginWrite(entry, batch);
-    return new WriteResult.Ended(
-        new RangeProcessor(
-                engine, versionedValues, transactions.locks(), servedRange().get(), counters)
-            .apply(command, batch));
+    HashRange own = servedRange().get();
+    var range = new RangeProcessor(engine, versionedValues, transactions.locks(), own, counters);
+    return new WriteResult.Ended(range.apply(command, batch));
   }
 
   private void beginWrite(Entry entry, Batch batch) {

@@ -14,6 +14,8 @@ import dev.kvorum.kvnode.shard.machine.format.Counters;
 import dev.kvorum.kvnode.shard.machine.format.EngineKeys;
 import dev.kvorum.kvnode.shard.machine.format.StoredValue;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -44,7 +46,8 @@ record RangeProcessor(
   }
 
   private Outcome.KeysDeleted delete(DeleteKeys command, Batch batch) {
-    int deleted = 0;
+    List<KeyValue> deleted = new ArrayList<>();
+    Optional<HashedKey> next = Optional.empty();
     try (View view = engine.view();
         Cursor rows = view.scan(EngineKeys.data(command.range()), Direction.FORWARD)) {
       long bytes = 0;
@@ -55,17 +58,17 @@ record RangeProcessor(
           continue;
         }
         if (seen++ == command.rowsMax() || bytes >= READ_BYTES_MAX) {
-          return new Outcome.KeysDeleted(
-              deleted, command.upToVersion(), Optional.of(new HashedKey(key)));
+          next = Optional.of(new HashedKey(key));
+          break;
         }
         bytes += key.length + row.value().length;
         if (isCovered(row.value(), command) && !values.isExpired(key, row.value(), nowMillis())) {
-          values.deleteStored(key, row.value(), nowMillis(), batch);
-          deleted++;
+          deleted.add(new KeyValue(key, row.value()));
         }
       }
     }
-    return new Outcome.KeysDeleted(deleted, command.upToVersion(), Optional.empty());
+    values.deleteStored(deleted, nowMillis(), batch);
+    return new Outcome.KeysDeleted(deleted.size(), command.upToVersion(), next);
   }
 
   private static boolean isCovered(byte[] stored, DeleteKeys command) {

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.shard.machine;
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
 import dev.kvorum.kvnode.engine.HashedKey;
+import dev.kvorum.kvnode.engine.KeyValue;
 import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
@@ -13,6 +14,7 @@ import dev.kvorum.kvnode.shard.machine.result.KeyChange;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.time.TimeGap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -215,10 +217,19 @@ final class VersionedValues {
         batch);
   }
 
-  /** Deletes a key whose stored value the caller has read, as a client's deletion does. */
-  void deleteStored(byte[] key, byte[] stored, long nowMillis, Batch batch) {
-    index(key, StoredValue.NEVER, Optional.of(stored), nowMillis, batch);
-    delete(key, KeyChange.Type.DELETE, nowMillis, batch);
+  /**
+   * Deletes keys whose stored values the caller has read, as a client's deletions do. It is the
+   * last command of its batch. The changes of each kind stay together, so that an engine needn't
+   * sort them.
+   */
+  void deleteStored(List<KeyValue> pairs, long nowMillis, Batch batch) {
+    pairs.forEach(pair -> batch.delete(EngineKeys.data(pair.key())));
+    var removal = new ChangedRow.Removal(KeyChange.Type.DELETE, OptionalLong.empty());
+    for (KeyValue pair : pairs) {
+      index(pair.key(), StoredValue.NEVER, Optional.of(pair.value()), nowMillis, batch);
+      onWrite.accept(pair.key());
+      changed(new ChangedRow(removal, nowMillis, pair.key()), batch);
+    }
   }
 
   /** Deletes a key and returns the version of the deletion. */

@@ -9,8 +9,9 @@ import org.rocksdb.RocksDBException;
  * Lets a large family of large values flush and compact less often. With small memtables and few
  * sorted runs, each byte of a gigabyte is rewritten six times. Those settings are right for small
  * values, whose searches in memtables and runs cost more than their bytes, except while a split, a
- * merge or a restore copies pairs into the family. A family that is {@linkplain FillDetector
- * written in bulk and hardly read} gets larger memtables and the most runs, whatever its size.
+ * merge or a restore copies pairs into the family, or the deletion of a range fills its history.
+ * Then compactions wait, too. A family that is {@linkplain FillDetector written in bulk and hardly
+ * read} gets larger memtables and the most runs, whatever its size.
  */
 final class FamilyGrowth {
 
@@ -34,8 +35,8 @@ final class FamilyGrowth {
   /** The settings stay until the size has changed by this part, so that they don't flap. */
   private static final int STEP_DIVISOR = 8;
 
-  /** A batch that only removes expired keys adds less. */
-  private static final int COPY_BYTES_MIN = 1 << 10;
+  /** The everyday removal of expired keys adds less, also with its rows in the history. */
+  private static final int COPY_BYTES_MIN = 32 << 10;
 
   /** After so many calls of {@link #adaptTo} without copied pairs, the copy has ended. */
   static final int COPY_ROUNDS = 30;
@@ -87,6 +88,8 @@ final class FamilyGrowth {
     if (isFilling) { // small values in no order are slow to insert into a large memtable
       long expectedBytes = likesLargeMemtables ? Long.MAX_VALUE : FILLING_GROWTH * liveBytes;
       wanted = new Settings(memtableBytes(expectedBytes, database.options()), FILLING_RUNS);
+    } else if (isCopying) {
+      wanted = new Settings(wanted.memtableBytes(), GROWN_RUNS_MAX);
     }
     if (!wanted.equals(settings)) {
       settings = wanted;

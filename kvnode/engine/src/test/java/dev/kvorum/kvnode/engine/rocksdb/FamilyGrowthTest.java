@@ -53,11 +53,24 @@ class FamilyGrowthTest {
       for (int round = 0; round < FamilyGrowth.COPY_ROUNDS; round++) {
         growth.adaptTo(4096 * MIB, false);
         assertEquals(List.of(32 * MIB, 12), settings(database, handle));
-        growth.writtenCold(50); // keys expire
+        growth.writtenCold(5_000); // keys expire
       }
 
       growth.adaptTo(4096 * MIB, false);
       assertEquals(List.of(4 * MIB, 4), settings(database, handle));
+    } finally {
+      database.release();
+    }
+  }
+
+  @Test
+  void theCompactionsOfASmallFamilyWaitForBackgroundWorkInBulk() throws RocksDBException {
+    var database = open();
+    try (ColumnFamilyHandle handle = database.create(new ReplicaName(1, 0))) {
+      var growth = new FamilyGrowth(database, handle);
+      growth.writtenCold(64 << 10);
+      growth.adaptTo(8 * MIB, false);
+      assertEquals(List.of(4 * MIB, 12), settings(database, handle));
     } finally {
       database.release();
     }

@@ -2,6 +2,7 @@ package kvorum
 
 import (
 	"bufio"
+	"bytes"
 	"cmp"
 	"context"
 	"io"
@@ -9,13 +10,13 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"strings"
 	"time"
 )
 
 const (
-	maxStreamSilence = 15 * time.Second // a node is silent for 8 s while a shard has no leader
-	maxEventBytes    = 8 << 20
+	maxStreamSilence  = 15 * time.Second // a node is silent for 8 s while a shard has no leader
+	maxEventBytes     = 8 << 20
+	streamBufferBytes = 16 << 10
 )
 
 // A position says where a watch goes on.
@@ -67,43 +68,64 @@ func (s *stream) read(ctx context.Context, at *position, emit func(Event) bool) 
 		}
 	}
 	lines := bufio.NewScanner(s.Body)
-	lines.Buffer(nil, maxEventBytes)
-	fields, isListed := map[string]string{}, !at.isInList
-	for s.client.reasonToStop(ctx) == nil && lines.Scan() {
-		if line := lines.Text(); line != "" {
-			name, value, _ := strings.Cut(line, ":")
-			fields[name] = strings.TrimPrefix(value, " ")
+	lines.Buffer(make([]byte, streamBufferBytes), maxEventBytes)
+	fields, isListed := eventFields{}, !at.isInList
+	for lines.Scan() {
+		if line := lines.Bytes(); len(line) > 0 {
+			fields.add(line)
 			continue
 		}
-		event, err := s.event(fields["event"], fields["data"])
+		if s.client.reasonToStop(ctx) != nil {
+			break
+		}
+		event, err := s.event(fields.name, fields.data)
 		if err != nil {
 			return err
 		}
 		isListed = isListed || event.Type == EventListed
 		isListedKey := !isListed && event.Type == EventPut
 		wantsMore := event.Type == "" || emit(event)
-		if id := fields["id"]; id != "" && id != at.cursor {
+		if id := fields.id; id != "" && id != at.cursor {
 			at.cursor, at.isInList = id, isListedKey
 			wantsMore = wantsMore && (isListedKey || emit(Event{Type: EventCursor, Cursor: id}))
 		}
 		if !wantsMore {
 			return nil
 		}
-		clear(fields)
+		fields = eventFields{}
 	}
 	return &Error{Endpoint: s.endpoint.String(), cause: cmp.Or(lines.Err(), io.EOF)}
 }
 
+// eventFields has the lines of one server-sent event.
+type eventFields struct {
+	name, id string
+	data     []byte
+}
+
+func (f *eventFields) add(line []byte) {
+	name, value, _ := bytes.Cut(line, []byte(":"))
+	value = bytes.TrimPrefix(value, []byte(" "))
+	switch string(name) {
+	case "event":
+		f.name = string(value)
+	case "id":
+		f.id = string(value)
+	case "data":
+		f.data = bytes.Clone(value)
+	}
+}
+
 // event returns no type for heartbeats, and for the events of newer nodes.
-func (s *stream) event(name, data string) (Event, error) {
+func (s *stream) event(name string, data []byte) (Event, error) {
 	var r row
-	err := r.parse([]byte(data))
+	err := r.parse(data)
 	switch {
 	case name == "listed":
 		return Event{Type: EventListed}, nil
 	case name == "gone":
 		return Event{}, s.failure(http.StatusGone, cmp.Or(r.Reason, "history-gone"), "the watch can't go on")
-	case name != "" || data == "":
+	case name != "" || len(data) == 0:
 		return Event{}, nil
 	case err != nil || r.Type == "": // to skip it could hide a change
 		return Event{}, s.failure(s.StatusCode, "", "an event of the watch is unreadable")

@@ -28,7 +28,7 @@ public record WatchContext(
   }
 
   /**
-   * @param rowsMax keys or changes that are read at once
+   * @param rowsMax changes that are read at once
    * @param queuedBytesMax of shared pages that wait for one client; beyond it the watch reads for
    *     itself
    */

@@ -40,6 +40,9 @@ record WatchMemory(
   /** Keys and values at which a page is cut off. */
   static final StepSize PAGE_BYTES_MAX = new StepSize("bytes of a page of changes", 64 << 10, 32);
 
+  /** The same for the list of existing keys. */
+  static final StepSize LIST_BYTES_MAX = new StepSize("bytes of a page of a list", 256 << 10, 32);
+
   /** A page while it is read: it may end with the largest value, which is copied twice. */
   static final int READ_BYTES = 3 << 20;
 

@@ -30,6 +30,9 @@ record WatchedKeyspace(WatchContext context, String name, long id, WatchedChange
 
   static final long POLL_NANOS = Duration.ofSeconds(10).toNanos();
 
+  /** A page of a list has so many times the rows of a page of changes, as it asks all shards. */
+  private static final int LIST_ROWS_FACTOR = 4;
+
   private static final int SMALL_ROWS_MAX = 64;
   private static final int PROBE_THREADS_MAX = 16;
 
@@ -127,8 +130,8 @@ record WatchedKeyspace(WatchContext context, String name, long id, WatchedChange
             keys,
             Direction.FORWARD,
             Consistency.LINEARIZABLE,
-            context.limits().rowsMax(),
-            WatchMemory.PAGE_BYTES_MAX.get());
+            LIST_ROWS_FACTOR * context.limits().rowsMax(),
+            WatchMemory.LIST_BYTES_MAX.get());
     return context.store().scan(name, request, after(REQUEST_NANOS));
   }
 

@@ -16,6 +16,7 @@ import io.helidon.http.Header;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -47,7 +48,14 @@ public final class EventWriter implements WatchClient {
   /** Helidon gathers smaller writes into one chunk, and copies larger ones whole. */
   private static final int PIECE_BYTES = 4 << 10;
 
-  private final OutputStream out;
+  /** The node counts each write to the response for its user, which costs as much as an event. */
+  private static final int GATHERED_BYTES = 16 << 10;
+
+  private final OutputStream response;
+
+  /** The response, or a buffer before it while a page is written that this watch has read. */
+  private OutputStream out;
+
   private final WatchedChanges changes;
   private final WatchContext.Format format;
   private final Wishes wishes;
@@ -64,6 +72,7 @@ public final class EventWriter implements WatchClient {
   record Wishes(boolean namesIdleEvents, boolean resumesLists) {}
 
   EventWriter(OutputStream out, WatchedChanges changes, Wishes wishes, Runnable onHistoryGone) {
+    response = out;
     this.out = out;
     this.changes = changes;
     format = format(changes);
@@ -98,10 +107,17 @@ public final class EventWriter implements WatchClient {
 
   @Override
   public void change(KeyChange change, Optional<WatchCursor> cursor) throws IOException {
+    gatherUntilFlush();
     if (cursor.isPresent()) {
       id(cursor.get().text());
     }
     format.write(change, out);
+  }
+
+  private void gatherUntilFlush() {
+    if (out.equals(response)) {
+      out = new BufferedOutputStream(response, GATHERED_BYTES);
+    }
   }
 
   @Override
@@ -141,6 +157,7 @@ public final class EventWriter implements WatchClient {
 
   @Override
   public void keyWithCursor(KeyChange key, ListCursor after) throws IOException {
+    gatherUntilFlush();
     if (wishes.resumesLists()) {
       id(after.text());
     }
@@ -185,6 +202,7 @@ public final class EventWriter implements WatchClient {
   @Override
   public void flush() throws IOException {
     out.flush();
+    out = response;
   }
 
   private void namedEvent(String name, WatchCursor cursor) throws IOException {

@@ -112,9 +112,16 @@ func largeRange(s store, _ func() store) map[string]figures {
 	for i := range keys {
 		keys[i] = fmt.Sprintf("%s%07d", prefix, i)
 	}
-	for some := range slices.Chunk(keys, 125) { // etcd takes 128 at most
-		s.putAll(some, []byte(strings.Repeat(rand.Text(), 5)[:128]))
+	var writers sync.WaitGroup
+	for part := range slices.Chunk(keys, len(keys)/16+1) {
+		writers.Go(func() {
+			for some := range slices.Chunk(part, 125) { // etcd takes 128 at most
+				s.putAll(some, []byte(strings.Repeat(rand.Text(), 5)[:128]))
+			}
+		})
 	}
+	writers.Wait()
+	time.Sleep(2 * time.Second) // until the stores are at rest again
 	ofAllKeys := func(times int, work func(string) int) figures {
 		return medianOf(times, timed(func() {
 			if found := work(prefix); found != len(keys) {

@@ -15,8 +15,10 @@ find_cache() {
     cache=
   done
   if [ ! -f "$cache" ]; then cache=; fi
-  # A start loads all that its cache has, so the short commands on keys have one without a node's classes.
-  case ${1:-} in get | put | add | delete | scan) if [ -f "${cache%.aot}.client" ]; then cache=${cache%.aot}.client; fi ;; esac
+  # A start loads all that its cache has, so the commands on keys have one without a node's classes.
+  case ${1:-} in
+    get | put | add | delete | atomic | scan | watch | lock) if [ -f "${cache%.aot}.client" ]; then cache=${cache%.aot}.client; fi ;;
+  esac
 }
 
 # A build's own folder, as 'mvn clean' removes it; the user's, where that is another's, and for an installation, which is only

@@ -6,7 +6,7 @@ import dev.kvorum.kvnode.cli.shell.NodeFlags;
 import dev.kvorum.kvnode.cli.shell.NodeProgram;
 import dev.kvorum.kvnode.log.DataDirectory;
 import dev.kvorum.kvnode.node.BuildVersion;
-import dev.kvorum.kvnode.node.NodeThreads;
+import dev.kvorum.kvnode.node.CarrierCount;
 import dev.kvorum.kvnode.node.SalvagedDisk;
 import dev.kvorum.kvnode.process.NodeProcess;
 import dev.kvorum.kvnode.process.ShutdownLogs;
@@ -21,7 +21,7 @@ public final class Main {
   public static void main(String[] args) {
     // Java reads this property once, for the first logger.
     System.setProperty("java.util.logging.manager", ShutdownLogs.class.getName());
-    NodeThreads.setCarrierCount();
+    CarrierCount.set();
     Optional<Map<String, String>> nodeFlags = NodeFlags.ofServe(args);
     if (nodeFlags.isPresent()) {
       System.exit(NodeProcess.run(nodeFlags.get()));

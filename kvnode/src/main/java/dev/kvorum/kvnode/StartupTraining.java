@@ -5,7 +5,7 @@ import dev.kvorum.kvnode.cli.Kv;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.config.ConfigReader;
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.node.NodeThreads;
+import dev.kvorum.kvnode.node.CarrierCount;
 import dev.kvorum.kvnode.process.Logging;
 import dev.kvorum.kvnode.process.NodeServer;
 import dev.kvorum.kvnode.process.ShutdownLogs;
@@ -90,7 +90,7 @@ public final class StartupTraining {
    */
   public static void main(String[] args) {
     System.setProperty("java.util.logging.manager", ShutdownLogs.class.getName());
-    NodeThreads.setCarrierCount();
+    CarrierCount.set();
     Logging.begin();
     Thread.ofPlatform().daemon().name("limit").start(StartupTraining::haltAtTimeout);
     try {

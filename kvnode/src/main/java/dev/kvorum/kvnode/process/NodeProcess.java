@@ -6,6 +6,7 @@ import dev.kvorum.kvnode.config.NodeConfig;
 import dev.kvorum.kvnode.engine.EngineException;
 import dev.kvorum.kvnode.log.DataDirectoryException;
 import dev.kvorum.kvnode.log.WalDamagedException;
+import dev.kvorum.kvnode.node.CarrierCount;
 import dev.kvorum.kvnode.node.NodeThreads;
 import dev.kvorum.kvnode.system.ListenPort;
 import dev.kvorum.kvnode.system.ProcessLimits;
@@ -49,7 +50,7 @@ public final class NodeProcess {
     // Helidon's threads would keep the process alive after an exception on this one.
     Thread.currentThread().setUncaughtExceptionHandler(NodeThreads::halt);
     ProcessLimits.OF_PROCESS.warnings().forEach(low -> LOG.log(System.Logger.Level.WARNING, low));
-    NodeThreads.limitCarriers(ProcessLimits.OF_PROCESS);
+    CarrierCount.limit(ProcessLimits.OF_PROCESS);
     try {
       JdkThreads.startAndWatch();
       serve(config);

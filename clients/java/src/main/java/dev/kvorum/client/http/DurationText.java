@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,12 +19,13 @@ public final class DurationText {
 
   private static final int PARTS_MAX = 16;
 
-  /** No number of milliseconds with so many digits is too large. */
-  private static final int WHOLE_DIGITS_MAX = 15;
+  /** No number with so many digits is too large, whatever its unit. */
+  private static final int WHOLE_DIGITS_MAX = 9;
+
+  private static final Set<String> WHOLE_UNITS = Set.of("ms", "s", "m", "h", "d");
 
   /** A date plus this doesn't overflow. */
-  private static final BigDecimal MILLIS_MAX =
-      BigDecimal.valueOf(Duration.ofDays(999_999_999).toMillis());
+  private static final long MILLIS_MAX = Duration.ofDays(999_999_999).toMillis();
 
   private DurationText() {}
 
@@ -32,9 +34,10 @@ public final class DurationText {
    * never becomes 0, which often means no limit.
    */
   public static Optional<Duration> parse(String text) {
-    if (isWholeMillis(text)) {
-      return Optional.of(Duration.ofMillis(Long.parseLong(text, 0, text.length() - 2, 10)));
-    }
+    return parseWhole(text).or(() -> parseParts(text));
+  }
+
+  private static Optional<Duration> parseParts(String text) {
     BigDecimal millis = BigDecimal.ZERO;
     Matcher part = PART.matcher(text);
     int end = 0;
@@ -45,35 +48,39 @@ public final class DurationText {
       millis = millis.add(new BigDecimal(part.group(1)).multiply(millisOf(part.group(2))));
       end = part.end();
     }
-    return millis.compareTo(MILLIS_MAX) > 0
+    return millis.compareTo(BigDecimal.valueOf(MILLIS_MAX)) > 0
         ? Optional.empty()
         : Optional.of(Duration.ofMillis(millis.setScale(0, RoundingMode.UP).longValueExact()));
   }
 
-  /** Clients send each request's timeout in this form, which needs no pattern and no decimals. */
-  private static boolean isWholeMillis(String text) {
+  /** The usual form, such as that of each request's timeout, needs no pattern and no decimals. */
+  private static Optional<Duration> parseWhole(String text) {
     int digits = 0;
     while (digits < text.length() && text.charAt(digits) >= '0' && text.charAt(digits) <= '9') {
       digits++;
     }
-    return digits > 0
-        && digits <= WHOLE_DIGITS_MAX
-        && digits == text.length() - 2
-        && text.endsWith("ms");
+    String symbol = text.substring(digits);
+    if (digits == 0 || digits > WHOLE_DIGITS_MAX || !WHOLE_UNITS.contains(symbol)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Duration.ofMillis(unitOf(symbol).toMillis(Long.parseLong(text, 0, digits, 10))));
   }
 
   private static BigDecimal millisOf(String symbol) {
-    TimeUnit unit =
-        switch (symbol) {
-          case "d" -> TimeUnit.DAYS;
-          case "h" -> TimeUnit.HOURS;
-          case "m" -> TimeUnit.MINUTES;
-          case "s" -> TimeUnit.SECONDS;
-          case "ms" -> TimeUnit.MILLISECONDS;
-          case "ns" -> TimeUnit.NANOSECONDS;
-          default -> TimeUnit.MICROSECONDS;
-        };
-    return BigDecimal.valueOf(unit.toNanos(1), 6);
+    return BigDecimal.valueOf(unitOf(symbol).toNanos(1), 6);
+  }
+
+  private static TimeUnit unitOf(String symbol) {
+    return switch (symbol) {
+      case "d" -> TimeUnit.DAYS;
+      case "h" -> TimeUnit.HOURS;
+      case "m" -> TimeUnit.MINUTES;
+      case "s" -> TimeUnit.SECONDS;
+      case "ms" -> TimeUnit.MILLISECONDS;
+      case "ns" -> TimeUnit.NANOSECONDS;
+      default -> TimeUnit.MICROSECONDS;
+    };
   }
 
   /** The text that {@link #parse} reads, in the largest unit that fits. */

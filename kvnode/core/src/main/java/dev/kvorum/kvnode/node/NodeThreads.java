@@ -2,7 +2,6 @@ package dev.kvorum.kvnode.node;
 
 import dev.kvorum.kvnode.engine.Shortages;
 import dev.kvorum.kvnode.raft.Invariant;
-import dev.kvorum.kvnode.shard.route.CarrierThreads;
 import dev.kvorum.kvnode.system.ProcessLimits;
 import java.util.List;
 import java.util.Map;
@@ -21,9 +20,6 @@ public final class NodeThreads {
   private static final System.Logger LOG = System.getLogger(NodeThreads.class.getName());
   private static final int EXIT_CODE = 70;
 
-  private static final String CARRIERS = "jdk.virtualThreadScheduler.parallelism";
-  private static final int CARRIERS_MIN = 2;
-
   private final Map<String, List<Thread>> threads = new ConcurrentHashMap<>();
   private final Thread.UncaughtExceptionHandler onFailure;
 
@@ -34,30 +30,6 @@ public final class NodeThreads {
   /** For a node without users' data, whose failure need not end the process. */
   public NodeThreads(Thread.UncaughtExceptionHandler onFailure) {
     this.onFailure = onFailure;
-  }
-
-  /**
-   * Sets the number of carriers of virtual threads. The JDK takes one for each processor, but with
-   * a single one a busy handler starves the connections that share it. Must be called before the
-   * first virtual thread; a number on the command line wins.
-   */
-  public static void setCarrierCount() {
-    int processors = Runtime.getRuntime().availableProcessors();
-    if (System.getProperty(CARRIERS) == null) {
-      System.setProperty(CARRIERS, Integer.toString(Math.max(CARRIERS_MIN, processors)));
-    }
-  }
-
-  /**
-   * Keeps requests that wait for the disk from taking all threads of the process, as the JDK adds a
-   * carrier for each of them. Must be called after {@link #setCarrierCount}, and before the first
-   * virtual thread; a number on the command line wins.
-   */
-  public static void limitCarriers(ProcessLimits limits) {
-    if (System.getProperty(CarrierThreads.COUNT_MAX_PROPERTY) == null) {
-      int count = Math.max(Integer.getInteger(CARRIERS, CARRIERS_MIN), limits.carriersMax());
-      System.setProperty(CarrierThreads.COUNT_MAX_PROPERTY, Integer.toString(count));
-    }
   }
 
   /**

@@ -58,7 +58,7 @@ class NodeThreadsTest {
     private Program() {}
 
     public static void main(String[] args) {
-      NodeThreads.setCarrierCount();
+      CarrierCount.set();
       System.out.println(
           ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class).getParallelism());
     }

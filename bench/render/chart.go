@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-const title = "Throughput as a multiple of etcd's"
+const title = "Speed as a multiple of etcd's"
 
 type bar struct {
 	group, label string

@@ -70,13 +70,10 @@ func (s *stream) read(ctx context.Context, at *position, emit func(Event) bool) 
 	lines := bufio.NewScanner(s.Body)
 	lines.Buffer(make([]byte, streamBufferBytes), maxEventBytes)
 	fields, isListed := eventFields{}, !at.isInList
-	for lines.Scan() {
+	for s.client.reasonToStop(ctx) == nil && lines.Scan() {
 		if line := lines.Bytes(); len(line) > 0 {
 			fields.add(line)
 			continue
-		}
-		if s.client.reasonToStop(ctx) != nil {
-			break
 		}
 		event, err := s.event(fields.name, fields.data)
 		if err != nil {

@@ -38,6 +38,7 @@ type Client struct {
 	writers   writers
 	turns     turns
 	closed    chan struct{}
+	takes     lockTakes
 
 	// clusterKeepsTTLs is set once a node has said that all nodes take KeepTTL.
 	clusterKeepsTTLs atomic.Bool
@@ -108,8 +109,10 @@ func (c *Client) Keyspace(name string) *Keyspace {
 }
 
 // Close closes the connections, but not those of [Config.Transport]. Calls end after their present
-// attempt, watches within seconds with [ErrClosed], and locks are lost.
+// attempt, watches within seconds with [ErrClosed], and locks are lost. First it waits up to two seconds
+// for cancelled calls of [Keyspace.Lock] to free what they have taken.
 func (c *Client) Close() {
+	c.takes.awaitCancelled()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.isClosed() {

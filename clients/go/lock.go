@@ -58,7 +58,9 @@ func (k *Keyspace) tryLock(ctx context.Context, key string, ttl time.Duration, h
 	l.ctx, l.end = context.WithCancelCause(context.WithoutCancel(ctx))
 	l.unlock = sync.OnceValue(l.release)
 	taken, givenUp := make(chan error), make(chan struct{})
+	end := k.client.takes.begin(ctx)
 	go func() { // it outlasts the context, to free a lock that nobody waits for any more
+		defer end()
 		err := l.take(holder, waits, line)
 		if err == nil && ctx.Err() != nil && line != nil {
 			err = cmp.Or(l.Unlock(), ErrConditionFailed)

@@ -78,3 +78,26 @@ func TestAWaiterPollsAfterALostRequestToAClusterWithoutLines(t *testing.T) {
 	must(node.keyspace(t).Lock(t.Context(), "a", time.Hour))
 	equal(t, node.requests()[2].URL.Query().Has("wait"), false)
 }
+
+func TestCloseLetsACancelledWaiterFreeTheLockThatItHasTaken(t *testing.T) {
+	for delay, wantsRelease := range map[time.Duration]bool{time.Second: true, 3 * time.Second: false} {
+		synctest.Test(t, func(t *testing.T) {
+			var isFreed atomic.Bool
+			node := roundTripperFunc(func(r *http.Request) (*http.Response, error) {
+				if r.Method == http.MethodPut {
+					time.Sleep(delay)
+					return parseResponse(answer("ok put"), r)
+				}
+				isFreed.Store(r.Method == http.MethodDelete)
+				return parseResponse(answer("ok delete"), r)
+			})
+			client := must(kvorum.New(kvorum.Config{Endpoints: []string{"in-memory"}, Transport: node}))
+			ctx, cancel := context.WithCancel(t.Context())
+			time.AfterFunc(time.Millisecond, cancel)
+			is(t, errOf(client.Keyspace("shop").Lock(ctx, "a", time.Hour)), kvorum.ErrOutcomeUnknown)
+			client.Close()
+			equal(t, isFreed.Load(), wantsRelease)
+			time.Sleep(time.Minute)
+		})
+	}
+}

@@ -65,7 +65,8 @@ class LockTest {
     assertEquals(9, typed().run("lock", "job", "--", "sh", "-c", script));
     assertEquals("7\n", Files.readString(folder.resolve("token")));
     assertEquals(
-        List.of("PUT /kv/default/job?ttl=15000ms", "DELETE /kv/default/job"), store.requests);
+        List.of("PUT /kv/default/job?ttl=15000ms&wait=1500ms", "DELETE /kv/default/job"),
+        store.requests.stream().map(each -> each.replaceFirst("&waited=\\d+ms", "")).toList());
     assertEquals("\"7\"", store.lastHeaders.get("if-match"));
     assertFalse(store.values.containsKey(JOB));
   }

@@ -1,4 +1,5 @@
 import json
+import os
 import queue
 import signal
 import threading
@@ -181,3 +182,9 @@ def finish_in(portal, coroutine):
         ended.get()
         raise
     return task.result()
+
+
+@pytest.fixture
+def plain_environment():
+    """For programs that talk to a fake node, without the token and the CA of a real cluster."""
+    return {name: value for name, value in os.environ.items() if not name.startswith("KVORUM_")}

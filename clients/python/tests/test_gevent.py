@@ -1,6 +1,5 @@
 """No call blocks the other greenlets, whichever modules gevent has patched."""
 
-import os
 import subprocess
 import sys
 from itertools import combinations
@@ -15,7 +14,7 @@ UNPATCHED = [modules for count in range(len(MODULES)) for modules in combination
 
 
 @pytest.mark.parametrize("unpatched", UNPATCHED, ids=lambda modules: " ".join(modules) or "none")
-def test_other_greenlets_run_while_a_call_waits(unpatched, serve, tmp_path):
+def test_other_greenlets_run_while_a_call_waits(unpatched, serve, tmp_path, plain_environment):
     def answer_after_a_pulse(request, apply):
         """A call that blocks all greenlets never gets its answer."""
         size = pulse.stat().st_size
@@ -27,7 +26,7 @@ def test_other_greenlets_run_while_a_call_waits(unpatched, serve, tmp_path):
     store, pulse, has_ended = serve(Store()), tmp_path / "pulse", False
     store.intercept = answer_after_a_pulse
     pulse.touch()
-    environment = os.environ | {"KVORUM_ENDPOINTS": store.config.endpoints[0].replace("127.0.0.1", "localhost")}
+    environment = plain_environment | {"KVORUM_ENDPOINTS": store.config.endpoints[0].replace("127.0.0.1", "localhost")}
     program = [sys.executable, Path(__file__).with_name("under_gevent.py"), pulse, *unpatched]
     try:
         subprocess.run(program, env=environment, check=True, timeout=50)

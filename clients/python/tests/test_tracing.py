@@ -1,7 +1,6 @@
 """A request carries the trace of its caller, and the headers that the hook gives for that caller."""
 
 import asyncio
-import os
 import random
 import subprocess
 import sys
@@ -94,9 +93,9 @@ def test_a_faulty_propagator_is_logged_and_breaks_no_call(inject, start_node, co
     assert "propagator" in caplog.text
 
 
-def test_the_client_does_not_import_opentelemetry(start_node):
+def test_the_client_does_not_import_opentelemetry(start_node, plain_environment):
     program = "import kvorum, sys; kvorum.Client().keyspace().get('a'); assert 'opentelemetry' not in sys.modules"
-    environment = os.environ | {"KVORUM_ENDPOINTS": start_node(answer("ok get")).config.endpoints[0]}
+    environment = plain_environment | {"KVORUM_ENDPOINTS": start_node(answer("ok get")).config.endpoints[0]}
     subprocess.run([sys.executable, "-c", program], env=environment, check=True)
 
 

@@ -216,13 +216,13 @@ class WatchOverHttpTest {
     String watch = "/watch/default?changes=all&prefix=k&from=";
     String list = get(watch + "start" + RESUMABLE).text();
     List<String> cursors = cursorsIn(list.substring(0, list.indexOf("event: listed")));
-    assertEquals(1000, cursors.size());
+    assertEquals(4000, cursors.size());
 
-    for (int told : List.of(1, 2, 500, 999, 1000)) {
+    for (int told : List.of(1, 2, 2000, 3999, 4000)) {
       serve(new ChangesResult.Gone());
       String rest = get(watch + cursors.get(told - 1)).text();
       assertEquals(
-          cursors.subList(told, 1000), cursorsIn(rest.substring(0, rest.indexOf("event: listed"))));
+          cursors.subList(told, 4000), cursorsIn(rest.substring(0, rest.indexOf("event: listed"))));
     }
   }
 
@@ -254,7 +254,7 @@ class WatchOverHttpTest {
   }
 
   private void storeKeysForSeveralPages() {
-    for (int i = 0; i < 1000; i++) {
+    for (int i = 0; i < 4000; i++) {
       servers.store.rows.put(bytes("k" + i), new FakeStore.Row(bytes("v"), 7));
     }
     servers.store.rows.put(bytes("other"), new FakeStore.Row(bytes("v"), 7));

@@ -110,7 +110,7 @@ func (a *answer) rows(atLeast int) ([]row, *Error) {
 	if a.StatusCode != http.StatusOK && a.StatusCode != http.StatusPreconditionFailed || !a.hasType("application/x-ndjson") {
 		return nil, a.foreign()
 	}
-	rows := make([]row, 0, bytes.Count(a.body, []byte("\n")))
+	rows := make([]row, 0, max(atLeast, min(bytes.Count(a.body, []byte("\n")), pageRows+1))) // a cursor may follow a page
 	for line := range bytes.Lines(a.body) {
 		rows = append(rows, row{})
 		if err := rows[len(rows)-1].parse(line); err != nil {

@@ -9,6 +9,8 @@ import (
 	"net/url"
 )
 
+const pageRows = 1000
+
 // A Range selects keys. Its zero value has all.
 type Range struct {
 	Prefix     string
@@ -52,7 +54,7 @@ func (k *Keyspace) page(ctx context.Context, r Range, position []string, left in
 	c := k.newCall(ctx, request{
 		method: http.MethodGet,
 		path:   "/kv/" + k.name,
-		query:  append(position, fmt.Sprint("values=", !r.KeysOnly), fmt.Sprint("limit=", min(left, 1000))),
+		query:  append(position, fmt.Sprint("values=", !r.KeysOnly), fmt.Sprint("limit=", min(left, pageRows))),
 		read: func(a *answer) (failure *Error) {
 			rows, failure = a.rows(0)
 			return failure

@@ -1,12 +1,14 @@
 package dev.kvorum.kvnode.kube;
 
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.dsl.NonDeletingOperation;
 import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMixedDispatcher;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
@@ -86,22 +88,23 @@ public final class FakeKubernetes implements AutoCloseable {
             .endStatus()
             .build();
     admin.pods().inNamespace(NAMESPACE).withName(name).delete();
-    admin.pods().inNamespace(NAMESPACE).resource(pod).create();
+    create(pod);
   }
 
   public void record(String json) {
-    admin
-        .configMaps()
-        .inNamespace(NAMESPACE)
-        .resource(
-            new ConfigMapBuilder()
-                .withNewMetadata()
-                .withName(CLUSTER + "-bootstrap")
-                .withNamespace(NAMESPACE)
-                .endMetadata()
-                .withData(Map.of("cluster.json", json))
-                .build())
-        .create();
+    create(
+        new ConfigMapBuilder()
+            .withNewMetadata()
+            .withName(CLUSTER + "-bootstrap")
+            .withNamespace(NAMESPACE)
+            .endMetadata()
+            .withData(Map.of("cluster.json", json))
+            .build());
+  }
+
+  /** The client repeats a request whose answer is lost, and the repeat finds the object. */
+  private void create(HasMetadata object) {
+    admin.resource(object).inNamespace(NAMESPACE).createOr(NonDeletingOperation::update);
   }
 
   public void forgetRecord() {

@@ -9,7 +9,6 @@ import dev.kvorum.kvnode.system.ProcessLimits;
  */
 public final class CarrierCount {
 
-  private static final String CARRIERS = "jdk.virtualThreadScheduler.parallelism";
   private static final int CARRIERS_MIN = 2;
 
   private CarrierCount() {}
@@ -21,8 +20,9 @@ public final class CarrierCount {
    */
   public static void set() {
     int processors = Runtime.getRuntime().availableProcessors();
-    if (System.getProperty(CARRIERS) == null) {
-      System.setProperty(CARRIERS, Integer.toString(Math.max(CARRIERS_MIN, processors)));
+    if (System.getProperty(CarrierThreads.COUNT_PROPERTY) == null) {
+      System.setProperty(
+          CarrierThreads.COUNT_PROPERTY, Integer.toString(Math.max(CARRIERS_MIN, processors)));
     }
   }
 
@@ -33,7 +33,10 @@ public final class CarrierCount {
    */
   public static void limit(ProcessLimits limits) {
     if (System.getProperty(CarrierThreads.COUNT_MAX_PROPERTY) == null) {
-      int count = Math.max(Integer.getInteger(CARRIERS, CARRIERS_MIN), limits.carriersMax());
+      int count =
+          Math.max(
+              Integer.getInteger(CarrierThreads.COUNT_PROPERTY, CARRIERS_MIN),
+              limits.carriersMax());
       System.setProperty(CarrierThreads.COUNT_MAX_PROPERTY, Integer.toString(count));
     }
   }

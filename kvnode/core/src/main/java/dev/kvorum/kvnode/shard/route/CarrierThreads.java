@@ -17,6 +17,9 @@ import jdk.management.VirtualThreadSchedulerMXBean;
  */
 public final class CarrierThreads {
 
+  /** The system property with the usual number of carriers of the JDK's scheduler. */
+  public static final String COUNT_PROPERTY = "jdk.virtualThreadScheduler.parallelism";
+
   /** The system property that limits the carriers of the JDK's scheduler. */
   public static final String COUNT_MAX_PROPERTY = "jdk.virtualThreadScheduler.maxPoolSize";
 
@@ -42,8 +45,7 @@ public final class CarrierThreads {
   private static final int EMPTY_TASKS_MAX = 32 * EMPTY_TASKS;
 
   private final int defaultCount =
-      Integer.getInteger(
-          "jdk.virtualThreadScheduler.parallelism", Runtime.getRuntime().availableProcessors());
+      Integer.getInteger(COUNT_PROPERTY, Runtime.getRuntime().availableProcessors());
 
   private final AtomicBoolean adjusting = new AtomicBoolean();
   private final AtomicInteger emptyTasks = new AtomicInteger();

@@ -93,7 +93,7 @@ class Handler(BaseHTTPRequestHandler):
             self.wfile.write(text.encode())
             self.close_connection = "keep-alive" not in text
 
-    do_PUT = do_POST = do_PATCH = do_DELETE = do_GET
+    do_HEAD = do_PUT = do_POST = do_PATCH = do_DELETE = do_GET
 
     def handle(self):
         with suppress(OSError):  # the client has given up

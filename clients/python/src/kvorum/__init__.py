@@ -15,12 +15,14 @@ from ._errors import (
     LockedError,
     LockLostError,
     NotDoneError,
+    NotModifiedError,
     OutcomeUnknownError,
     OutOfRangeError,
 )
 from ._events import Event
 from ._lock import AsyncLock
-from ._operations import Add, Check, Delete, Entry, Get, Operation, Put, Touch
+from ._operations import Add, Check, Delete, Entry, Get, KeyInfo, Operation, Put, Touch
+from ._scan import Count, Folder
 from ._transaction import AsyncTransaction
 from ._watch import AsyncWatch
 
@@ -36,17 +38,21 @@ __all__ = [
     "Client",
     "ConditionFailedError",
     "Config",
+    "Count",
     "Delete",
     "Entry",
     "Event",
+    "Folder",
     "Get",
     "HistoryGoneError",
+    "KeyInfo",
     "Keyspace",
     "KvorumError",
     "Lock",
     "LockLostError",
     "LockedError",
     "NotDoneError",
+    "NotModifiedError",
     "Operation",
     "OutOfRangeError",
     "OutcomeUnknownError",

@@ -8,9 +8,11 @@ from functools import partial
 from ._answer import Answer
 from ._call import Call
 from ._channel import Patience
+from ._config import log
 from ._connection import Connection
 from ._endpoint import MAX_SILENCE, Endpoint
 from ._failure import Failure
+from ._interrupts import raise_interrupt
 from ._pool import Pool
 
 _MAX_NODE_TIMEOUT = 60
@@ -22,7 +24,7 @@ class Attempt:
         self._endpoint = endpoint
         self._pool = pool
         self._headers = {"host": endpoint.authority, **headers, **call.headers}
-        if call.method != "GET":
+        if call.method not in ("GET", "HEAD"):
             self._headers["content-length"] = str(len(call.body))
         self._began = time.monotonic()
         self._connection: Connection | None = None
@@ -71,6 +73,7 @@ class Attempt:
                 call.deadline += min(time.monotonic() - self._began, self._line_seconds)
         self._endpoint.note_answer()
         answer = Answer(self._endpoint.url, head, connection)
+        self._report_timing(answer)
         if call.is_watch and answer.status == 200 and answer.media_type() == "text/event-stream":
             return answer
         answer.body = await connection.read_body(call.max_answer_bytes)
@@ -81,11 +84,22 @@ class Attempt:
             raise answer.foreign()
         return answer
 
+    def _report_timing(self, answer: Answer) -> None:
+        if not self._call.explain or "server-timing" not in answer.headers:
+            return
+        try:
+            self._call.explain(answer.headers["server-timing"])
+        except Exception as error:  # the caller must learn the outcome of its write
+            raise_interrupt(error)
+            log.exception("the function that was given as explain has failed")
+
     def _target(self) -> str:
         call = self._call
         query = call.query if call.is_watch else call.query | {"timeout": f"{math.ceil(self._node_timeout * 1000)}ms"}
         if call.line:
             query |= call.line.query(self._line_seconds)
+        if call.explain:
+            query |= {"explain": "true"}
         parameters = "&".join(map("=".join, query.items()))
         return f"{self._endpoint.path}/{'watch' if call.is_watch else 'kv'}/{call.keyspace}{call.path}?{parameters}"
 

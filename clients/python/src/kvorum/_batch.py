@@ -1,6 +1,6 @@
 """The batches of the application: atomic ones, and those of any size."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from functools import partial
 
@@ -9,7 +9,7 @@ from ._call import Call
 from ._errors import KvorumError, OutcomeUnknownError
 from ._failure import Failure
 from ._lines import HEADERS, MAX_LINES, Line, Part, as_unsent, give_up, send_lines
-from ._operations import Entry, Get, Operation, find_defect
+from ._operations import Entry, Operation, find_defect
 from ._sender import Sender
 
 _MAX_PART_BYTES = 1 << 20
@@ -30,13 +30,16 @@ class _UnknownBatchError(BatchError, OutcomeUnknownError):
     pass
 
 
-async def send_atomic(sender: Sender, keyspace: str, operations: Iterable[Operation]) -> list[Entry | None]:
+async def send_atomic(
+    sender: Sender,
+    keyspace: str,
+    operations: Iterable[Operation],
+    idempotency_key: str = "",
+    explain: Callable[[str], object] | None = None,
+) -> list[Entry | None]:
     """Raises the `Failure` of the request, or that of the first line that has failed."""
     lines = [Line(operation) for operation in operations]
     is_write = any([line.operation.is_write for line in lines])
-    if is_write and any([isinstance(line.operation, Get) for line in lines]):
-        # A repeat would return the values of that later time.
-        raise ValueError("an atomic batch takes gets or writes, not both: use transact")
     for line in lines:
         if defect := find_defect(line.operation):
             raise replace(defect, key=line.key)
@@ -52,19 +55,23 @@ async def send_atomic(sender: Sender, keyspace: str, operations: Iterable[Operat
 
     body = b"".join(line.text for line in lines)
     call = Call("POST", keyspace, query={"atomic": "true"}, headers=HEADERS, body=body, is_write=is_write)
+    call.explain = explain
+    call.set_idempotency_key(idempotency_key)
     if lines and (aborted := await sender.send(call, read)):
         raise aborted
     return [line.entry for line in lines]
 
 
-async def send_batch(sender: Sender, keyspace: str, operations: Iterable[Operation]) -> list[Entry | None]:
+async def send_batch(
+    sender: Sender, keyspace: str, operations: Iterable[Operation], explain: Callable[[str], object] | None
+) -> list[Entry | None]:
     lines = [Line(operation) for operation in operations]
     if len({line.key for line in lines}) < len(lines):
         raise ValueError("the batch has a key twice")
     for line in lines:
         line.failure = find_defect(line.operation)
     headers = sender.cluster.headers_of_caller()  # only once: a hook that failed later would hide the results so far
-    new_part = partial(Part, "POST", keyspace, caller_headers=headers, outwaits_rate_limits=True)
+    new_part = partial(Part, "POST", keyspace, caller_headers=headers, outwaits_rate_limits=True, explain=explain)
     stop: Failure | None = None
     for part in _parts([line for line in lines if not line.failure]):
         if stop:

@@ -11,7 +11,6 @@ from ._config import Config
 from ._events import Event
 from ._greenlets import blocking_runtime
 from ._lock import AsyncLock
-from ._operations import Entry
 from ._state import ClientState
 from ._threads import finish
 from ._transaction import AsyncTransaction
@@ -47,9 +46,9 @@ async def _next[T](items: AsyncIterator[T]) -> T | None:
     return await anext(items, None)
 
 
-def _entries(items: AsyncIterator[Entry]) -> Iterator[Entry]:
-    while entry := finish(_next(items)):
-        yield entry
+def _items[T](items: AsyncIterator[T]) -> Iterator[T]:
+    while item := finish(_next(items)):
+        yield item
 
 
 class Watch(_Wrapper[AsyncWatch]):
@@ -140,6 +139,7 @@ class Transaction(_Wrapper[AsyncTransaction]):
     __doc__ = AsyncTransaction.__doc__
 
     get = _blocking(AsyncTransaction.get)
+    ttl = _blocking(AsyncTransaction.ttl)
     put = _same(AsyncTransaction.put)
     delete = _same(AsyncTransaction.delete)
 
@@ -148,17 +148,28 @@ class Transaction(_Wrapper[AsyncTransaction]):
         self._inner.require(lock._inner)
 
 
+def _keyspace(inner: AsyncKeyspace) -> Keyspace:
+    return Keyspace(inner)
+
+
 class Keyspace(_Wrapper[AsyncKeyspace]):
     __doc__ = AsyncKeyspace.__doc__
 
+    with_options = _converted(AsyncKeyspace.with_options, _keyspace)
     get = _blocking(AsyncKeyspace.get)
+    head = _blocking(AsyncKeyspace.head)
+    get_and_touch = _blocking(AsyncKeyspace.get_and_touch)
     put = _blocking(AsyncKeyspace.put)
     delete = _blocking(AsyncKeyspace.delete)
     touch = _blocking(AsyncKeyspace.touch)
     add = _blocking(AsyncKeyspace.add)
     batch = _blocking(AsyncKeyspace.batch)
     atomic = _blocking(AsyncKeyspace.atomic)
-    scan = _converted(AsyncKeyspace.scan, _entries)
+    scan = _converted(AsyncKeyspace.scan, _items)
+    list_keys = _converted(AsyncKeyspace.list_keys, _items)
+    count = _blocking(AsyncKeyspace.count)
+    count_folders = _converted(AsyncKeyspace.count_folders, _items)
+    delete_range = _blocking(AsyncKeyspace.delete_range)
     watch = _converted(AsyncKeyspace.watch, Watch)
     lock = _converted(AsyncKeyspace.lock, _guarded)
 

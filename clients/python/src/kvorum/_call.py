@@ -1,13 +1,16 @@
 """One request with all its attempts."""
 
 import math
+import re
 import time
+from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from ._endpoint import Endpoint
 from ._failure import Failure
 from ._line import LineWait
 
+_IDEMPOTENCY_KEY = re.compile("[!-~]{1,64}")
 _MAX_DOUBT = 300  # nodes forget a writer or an idempotency key after about twice as many seconds
 
 
@@ -27,6 +30,10 @@ class Call:
     is_write: bool = False
     is_idempotent: bool = False
     """Whether the write may be repeated without a writer."""
+    takes_writer: bool = True
+    """Nodes take none for the deletion of a range."""
+    explain: Callable[[str], object] | None = None
+    """Gets the Server-Timing of each answer."""
     is_watch: bool = False
     """A success keeps the connection for its stream."""
     is_for_lock: bool = False
@@ -55,6 +62,15 @@ class Call:
     rate_limits_met: int = field(default=0, init=False)
     in_doubt: bool = field(default=False, init=False)
     _doubted_since: tuple[float, float] = field(default=(0, 0), init=False)  # on the monotonic and the wall clock
+
+    def set_idempotency_key(self, key: str) -> None:
+        """An empty key leaves the call as it is."""
+        if not key:
+            return
+        if not _IDEMPOTENCY_KEY.fullmatch(key):
+            raise ValueError("an idempotency key has up to 64 printable ASCII characters, and no blank")
+        self.headers = self.headers | {"Idempotency-Key": key}
+        self.is_idempotent = True
 
     def time_left(self) -> float:
         return self.deadline - time.monotonic()

@@ -21,7 +21,11 @@ class NotDoneError(KvorumError):
 
 
 class ConditionFailedError(NotDoneError):
-    """The condition of a write did not hold."""
+    """The condition of a write or a read did not hold."""
+
+
+class NotModifiedError(NotDoneError):
+    """The key still has the ETag that a read has named as `if_changed`."""
 
 
 class OutOfRangeError(NotDoneError):

@@ -7,12 +7,14 @@ from ._errors import (
     HistoryGoneError,
     KvorumError,
     NotDoneError,
+    NotModifiedError,
     OutcomeUnknownError,
     OutOfRangeError,
 )
 
 _CLASSES: dict[str, type[NotDoneError]] = {
     "precondition-failed": ConditionFailedError,
+    "not-modified": NotModifiedError,
     "out-of-range": OutOfRangeError,
     "history-gone": HistoryGoneError,
 }

@@ -1,4 +1,4 @@
-"""Lets the put that takes a lock wait in the line of its key."""
+"""Lets a request wait at a node: a put in the line of its key, or a read for a change."""
 
 import math
 import time
@@ -6,13 +6,15 @@ from dataclasses import dataclass, field
 
 from ._channel import Channel
 
+MAX_LINE_WAIT = 50  # for one request; proxies give up after a minute
+
 
 @dataclass(eq=False)
 class LineWait:
-    """Only the first attempt waits. A repeat just learns whether that one has taken the lock."""
+    """Only the first attempt waits. A repeat just learns whether that one has taken the key."""
 
-    since: float
-    """When the waiter began, which keeps its place from one request to the next."""
+    since: float | None
+    """When the waiter began, which keeps its place from one request to the next. A read has no place."""
     seconds: float
     channel: Channel | None = field(default=None, init=False)
     """That of the attempt that waits."""
@@ -24,7 +26,7 @@ class LineWait:
         return 0 if was_over else self.seconds
 
     def query(self, seconds: float) -> dict[str, str]:
-        times = {"wait": seconds, "waited": time.monotonic() - self.since}
+        times = {"wait": seconds} | ({} if self.since is None else {"waited": time.monotonic() - self.since})
         return {name: f"{max(math.ceil(value * 1000), 1)}ms" for name, value in times.items()}
 
     def leave(self) -> None:

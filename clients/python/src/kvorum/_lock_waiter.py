@@ -16,17 +16,15 @@ from ._config import log
 from ._endpoint import Endpoint
 from ._errors import LockedError
 from ._failure import Failure, refusal
-from ._line import LineWait
+from ._line import MAX_LINE_WAIT, LineWait
 from ._lock_requests import LockRequests
 from ._operations import NO_ETAG, Delete, Entry, Get, Operation, Put
 from ._sender import CLOSED
 
 _MAX_POLL_INTERVAL = 30
 
-# A request waits as long as its waiter has waited so far, within these limits. The lower one finds a frozen node
-# soon, and the upper one stays below the minute after which proxies give up.
+# A request waits as long as its waiter has waited so far. So a frozen node is found soon at first.
 _MIN_LINE_WAIT = 10
-_MAX_LINE_WAIT = 50
 
 
 class LockWaiter:
@@ -54,7 +52,7 @@ class LockWaiter:
         backoff = Backoff()
         while True:
             now = time.monotonic()
-            seconds = max(min(max(now - since, _MIN_LINE_WAIT), _MAX_LINE_WAIT, deadline - now), 0)
+            seconds = max(min(max(now - since, _MIN_LINE_WAIT), MAX_LINE_WAIT, deadline - now), 0)
             if await self._try_to_take(LineWait(since, seconds)):
                 return
             returns_to_line = self._has_lines and not self._obstacle

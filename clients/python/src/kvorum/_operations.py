@@ -26,6 +26,7 @@ _NUMBERS = range(-(2**63), 2**63)
 
 _SURVIVES_PROXIES = re.compile(rb"(/[\w~:-][\w.~:-]*)+")  # they merge slashes, resolve dots, and decode twice
 _JSON = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"))
+_PARAMETERS = {"by": "add", "ttlIfNone": "ttl-if-none"}
 _HEADERS = {"ifMatch": "If-Match", "ifNoneMatch": "If-None-Match"}
 
 
@@ -42,6 +43,16 @@ class Entry:
     @property
     def text(self) -> str:
         return self.value.decode()
+
+
+@dataclass(frozen=True)
+class KeyInfo:
+    """An `Entry` with the size of its value in place of the value."""
+
+    key: str
+    value_bytes: int
+    etag: int
+    ttl: float | None = None
 
 
 @dataclass(frozen=True)
@@ -68,7 +79,7 @@ class Operation:
 
     @property
     def is_write(self) -> bool:
-        return self.method != "GET"
+        return self.method not in ("GET", "HEAD")
 
 
 class Get(Operation):
@@ -79,10 +90,28 @@ class GetWithDeadline(Get):
     """Also asks for the key's deadline, and whether the cluster keeps TTLs. A line of a batch can't do that."""
 
 
+@dataclass(frozen=True, kw_only=True)
+class ConditionalGet(Get):
+    """Has conditions, so it needs a request of its own."""
+
+    if_changed: int = ANY
+
+
+class Head(ConditionalGet):
+    method = "HEAD"
+
+
 class Check(Operation):
     """Makes an atomic batch fail unless its condition holds."""
 
     kind = "check"
+
+
+@dataclass(frozen=True, kw_only=True)
+class CheckWithDeadline(Check):
+    """Also fails if the key's TTL was changed."""
+
+    if_deadline: str
 
 
 class Delete(Operation):
@@ -122,13 +151,14 @@ class Add(Operation):
     min: int | None = None
     max: int | None = None
     ttl: Seconds | None = None
+    ttl_if_none: Seconds | None = None
 
 
 def find_defect(operation: Operation) -> Failure | None:
     """Returns the refusal that any node would give. Arguments of a wrong type raise `TypeError`."""
     key_bytes = len(to_bytes(operation.key))
     options = _options(operation)
-    ttl = options.get("ttl", "none")
+    ttl = options.get("ttl") or options.get("ttlIfNone", "none")
     if not key_bytes:
         return refusal("the key is empty", 400, "bad-key")
     if key_bytes > _MAX_KEY_BYTES:
@@ -149,6 +179,8 @@ def find_defect(operation: Operation) -> Failure | None:
 def _find_defect_of_add(options: dict[str, str]) -> Failure | None:
     if "by" not in options:
         return refusal("an add needs an amount", 400, "bad-parameter")
+    if "ttlIfNone" in options and ("ttl" in options or options["ttlIfNone"] == "none"):
+        return refusal("ttl_if_none must be finite, and excludes ttl", 400, "bad-parameter")
     if any([int(options[name]) not in _NUMBERS for name in ("by", "min", "max") if name in options]):
         return refusal("the numbers of an add have 64 bits", 400, "bad-parameter")
     if "min" in options and "max" in options and int(options["min"]) > int(options["max"]):
@@ -166,7 +198,7 @@ def to_call(operation: Operation, keyspace: str) -> Call:
         if name in _HEADERS:
             call.headers[_HEADERS[name]] = value
         else:
-            call.query["add" if name == "by" else name] = value
+            call.query[_PARAMETERS.get(name, name)] = value
     if isinstance(operation, Put):
         call.body = to_bytes(operation.value)
     if isinstance(operation, GetWithDeadline):
@@ -177,14 +209,16 @@ def to_call(operation: Operation, keyspace: str) -> Call:
 def to_line(operation: Operation) -> bytes:
     value = _member("value", operation.value) if isinstance(operation, Put) else {}
     members = {"op": operation.kind} | _member("key", operation.key) | value | _options(operation)
+    return _JSON.encode(members | _deadline_members(operation)).encode() + b"\n"
+
+
+def _deadline_members(operation: Operation) -> dict[str, str | int]:
+    members: dict[str, str | int] = {}
+    if isinstance(operation, PutWithDeadline | CheckWithDeadline) and operation.if_deadline:
+        members["ifDeadline"] = operation.if_deadline
     if isinstance(operation, PutWithDeadline):
-        return _JSON.encode(members | _deadline_members(operation)).encode() + b"\n"
-    return _JSON.encode(members).encode() + b"\n"
-
-
-def _deadline_members(put: PutWithDeadline) -> dict[str, str | int]:
-    members: dict[str, str | int] = {"ifDeadline": put.if_deadline} if put.if_deadline else {}
-    return members | ({"ttlMs": put.milliseconds_left} if put.milliseconds_left else {"ttl": "none"})
+        members |= {"ttlMs": operation.milliseconds_left} if operation.milliseconds_left else {"ttl": "none"}
+    return members
 
 
 def _member(name: str, data: Data) -> dict[str, str]:
@@ -200,17 +234,23 @@ def _options(operation: Operation) -> dict[str, str]:
         options["ifMatch"] = "*"
     if operation.if_absent:
         options["ifNoneMatch"] = "*"
+    elif isinstance(operation, ConditionalGet) and operation.if_changed != ANY:
+        options["ifNoneMatch"] = f'"{operator.index(operation.if_changed)}"'
     if isinstance(operation, Put | Touch | Add) and operation.ttl is not None:
-        options["ttl"] = "none" if operation.ttl == math.inf else f"{round(to_seconds(operation.ttl) * 1000)}ms"
+        options["ttl"] = to_duration(operation.ttl)
     elif isinstance(operation, Put) and operation.keep_ttl:
         options["ttl"] = "keep"
     if isinstance(operation, Add):
         numbers = {"by": operation.by, "min": operation.min, "max": operation.max}
         options |= {name: str(operator.index(number)) for name, number in numbers.items() if number is not None}
+        if operation.ttl_if_none is not None:
+            options["ttlIfNone"] = to_duration(operation.ttl_if_none)
     return options
 
 
 def entry_of_answer(operation: Operation, answer: Answer) -> Entry:
+    if answer.status == 304 and isinstance(operation, ConditionalGet) and operation.if_changed != ANY:
+        raise answer.failure({"status": 304, "type": "not-modified", "detail": "the key has not changed"})
     etag, ttl = answer.etag_of_success(operation.kind), answer.headers.get("kvorum-ttl-ms")
     key, seconds = to_text(operation.key), int(ttl) / 1000 if ttl else None
     if isinstance(operation, GetWithDeadline):
@@ -219,12 +259,22 @@ def entry_of_answer(operation: Operation, answer: Answer) -> Entry:
     return Entry(key, answer.body, etag, seconds)
 
 
-def entry_of_row(row: Row) -> Entry:
-    def member(name: str) -> bytes:
-        return to_bytes(row[name]) if name in row else base64.urlsafe_b64decode(row.get(name + "64", "") + "==")
+def info_of_answer(head: Operation, answer: Answer) -> KeyInfo:
+    entry = entry_of_answer(head, answer)
+    return KeyInfo(entry.key, int(answer.headers["content-length"]), entry.etag, entry.ttl)
 
+
+def entry_of_row(row: Row) -> Entry:
     ttl = row["ttlMs"] / 1000 if "ttlMs" in row else None
-    return Entry(to_text(member("key")), member("value"), parse_etag(row.get("etag", "")), ttl)
+    return Entry(to_text(member_of_row(row, "key")), member_of_row(row, "value"), parse_etag(row.get("etag", "")), ttl)
+
+
+def member_of_row(row: Row, name: str) -> bytes:
+    return to_bytes(row[name]) if name in row else base64.urlsafe_b64decode(row.get(name + "64", "") + "==")
+
+
+def to_duration(time: Seconds) -> str:
+    return "none" if time == math.inf else f"{round(to_seconds(time) * 1000)}ms"
 
 
 def to_bytes(data: Data) -> bytes:

@@ -132,7 +132,7 @@ class Sender:
         return await self._lock_waits.run(self.time_to_start(call.deadline), send_in_place, otherwise=give_up)
 
     async def _send_with_writer[T](self, call: Call, read: Callable[[Answer], T]) -> T:
-        if call.is_repeatable() or self._writers.are_refused_in(call.keyspace):
+        if call.is_repeatable() or not call.takes_writer or self._writers.are_refused_in(call.keyspace):
             return await self._repeat(call, read)
         writer = self._writers.take()
         call.query["writer"] = next(writer)

@@ -3,6 +3,7 @@
 import time
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, replace
+from typing import Protocol
 
 from ._backoff import Backoff
 from ._batch import BatchError, send_atomic
@@ -15,6 +16,7 @@ from ._operations import (
     ANY,
     NO_ETAG,
     Check,
+    CheckWithDeadline,
     Data,
     Delete,
     Entry,
@@ -27,7 +29,9 @@ from ._operations import (
 )
 from ._state import ClientState
 
-Read = Callable[[str], Awaitable[Entry | None]]
+
+class Read(Protocol):
+    async def __call__(self, key: str, *, with_deadline: bool) -> Entry | None: ...
 
 
 @dataclass(frozen=True)
@@ -44,6 +48,7 @@ class AsyncTransaction:
         self._get = get
         self._is_over = False
         self._reads: dict[str, Entry | None] = {}
+        self._ttl_reads: dict[str, Entry | None] = {}
         self._read_times: dict[str, float] = {}
         self._locks: dict[str, Operation] = {}
         self._writes: dict[str, Operation] = {}
@@ -55,6 +60,17 @@ class AsyncTransaction:
             return to_bytes(write.value) if isinstance(write, Put) else None
         entry = await self._read(to_text(key))
         return entry.value if entry else None
+
+    async def ttl(self, key: Data) -> float | None:
+        """Returns the seconds that the key had left before the transaction, or None if it is missing or permanent.
+
+        The function then also runs again if another client changes that TTL.
+        """
+        name = to_text(key)
+        if name not in self._ttl_reads:
+            self._ttl_reads.setdefault(name, await self._fetch(name, with_deadline=True))
+        entry = self._ttl_reads[name]
+        return entry.ttl if entry else None
 
     def put(self, key: Data, value: Data, *, ttl: Seconds | None = None, keep_ttl: bool = False) -> None:
         """Without `ttl`, a key that the function has read keeps its TTL. Any other key does so with `keep_ttl`.
@@ -77,12 +93,16 @@ class AsyncTransaction:
 
     async def _read(self, key: str) -> Entry | None:
         if key not in self._reads:
-            entry = await self._get(key)
-            if entry and not entry.etag:
-                raise NotDoneError(NO_ETAG)
-            self._reads.setdefault(key, entry)  # another task may have read it meanwhile
-            self._read_times.setdefault(key, time.monotonic())
+            await self._fetch(key, with_deadline=False)
         return self._reads[key]
+
+    async def _fetch(self, key: str, *, with_deadline: bool) -> Entry | None:
+        entry = await self._get(key, with_deadline=with_deadline)
+        if entry and not entry.etag:
+            raise NotDoneError(NO_ETAG)
+        self._reads.setdefault(key, entry)  # another task may have read it meanwhile
+        self._read_times.setdefault(key, time.monotonic())
+        return entry
 
     def _write(self, operation: Operation) -> None:
         if self._is_over:
@@ -103,10 +123,11 @@ class AsyncTransaction:
         return await self._commit(self._writes) or _Committed(result)
 
     async def _commit(self, writes: dict[str, Operation]) -> Failure | None:
-        if not writes and not self._locks and len(self._reads) < 2:
+        if not writes and not self._locks and len(self._reads) + len(self._ttl_reads) < 2:
             return None  # a single read is of one moment
         checked = {key: self._if_unchanged(key, writes.get(key, Check(key))) for key in self._reads}
         in_order = [each for _, each in sorted((writes | checked).items())]  # so rivals fail at one key
+        in_order += [_same_deadline(key, entry) for key, entry in self._ttl_reads.items()]
         try:
             await send_atomic(self._state.local().sender, self._keyspace, [*self._locks.values(), *in_order])
         except Failure as failure:
@@ -133,6 +154,12 @@ class AsyncTransaction:
         return PutWithDeadline(put.key, put.value, milliseconds_left=left, if_deadline=entry.deadline)
 
 
+def _same_deadline(key: str, entry: Entry | None) -> Check:
+    if isinstance(entry, EntryWithDeadline):
+        return CheckWithDeadline(key, if_match=entry.etag, if_deadline=entry.deadline)
+    return Check(key, if_absent=True)
+
+
 def _may_have_written(error: BaseException | None) -> bool:
     """Another run would repeat a write beside the transaction."""
     return error is not None and (
@@ -153,9 +180,9 @@ async def transact[T](
     async def go_on() -> None:
         pass
 
-    async def get_after_turn(key: str) -> Entry | None:
+    async def get_after_turn(key: str, *, with_deadline: bool) -> Entry | None:
         await state.local().turn_at(key).run((deadline - time.monotonic()) / 2, go_on, otherwise=go_on)
-        return await get(key)
+        return await get(key, with_deadline=with_deadline)
 
     first = await AsyncTransaction(state, keyspace, get_after_turn)._run(function)
     if isinstance(first, _Committed):

@@ -93,7 +93,7 @@ func (a *answer) entry(op Op) (entry Entry, ok bool) {
 	}
 	isWritten := a.StatusCode == http.StatusOK || a.StatusCode == http.StatusCreated
 	switch op.kind {
-	case "get": // web pages can have numbers as ETags, too
+	case "get", "head": // web pages can have numbers as ETags, too
 		return entry, a.StatusCode == http.StatusOK && !a.isCompressed() &&
 			(a.hasType("application/octet-stream") || entry.ETag != 0 && !a.hasType("text/html"))
 	case "delete":

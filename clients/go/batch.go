@@ -21,6 +21,22 @@ type Result struct {
 //
 // It takes either gets or writes, and checks beside both. [Keyspace.Transact] reads and writes.
 func (k *Keyspace) Atomic(ctx context.Context, ops ...Op) ([]Result, error) {
+	return k.AtomicWith(ctx, ops)
+}
+
+// AtomicWith is [Keyspace.Atomic] with the option [IdempotencyKey].
+func (k *Keyspace) AtomicWith(ctx context.Context, ops []Op, options ...Option) ([]Result, error) {
+	if slices.ContainsFunc(options, func(option Option) bool { return option.header != idempotencyHeader }) {
+		return nil, errors.New("kvorum: an atomic batch takes only IdempotencyKey")
+	}
+	if slices.ContainsFunc(ops, Op.isWrite) && slices.ContainsFunc(ops, func(op Op) bool { return op.kind == "get" }) {
+		// A repeat would return the values of that later time.
+		return nil, errors.New("kvorum: an atomic batch takes gets or writes, not both: use Transact")
+	}
+	return k.atomic(ctx, ops, options)
+}
+
+func (k *Keyspace) atomic(ctx context.Context, ops []Op, options []Option) ([]Result, error) {
 	if len(ops) == 0 {
 		return nil, nil
 	}
@@ -31,9 +47,8 @@ func (k *Keyspace) Atomic(ctx context.Context, ops ...Op) ([]Result, error) {
 		}
 	}
 	r := k.batchRequest(lines)
-	if r.isWrite && slices.ContainsFunc(ops, func(op Op) bool { return op.kind == "get" }) {
-		// A repeat would return the values of that later time.
-		return nil, errors.New("kvorum: an atomic batch takes gets or writes, not both: use Transact")
+	if err := r.addOptions(options); err != nil {
+		return nil, err
 	}
 	var aborted error
 	r.query, r.body = []string{"atomic=true"}, bodyOf(lines)

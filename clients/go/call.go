@@ -33,7 +33,7 @@ type call struct {
 	// isForLock marks the requests of a lock's holder, which must not wait for other calls.
 	isForLock   bool
 	onRateLimit rateLimitPolicy
-	line        *lineWait // nil unless the call waits for a lock
+	line        *lineWait // nil unless the call waits at a node
 
 	maxSilence time.Duration // after it, a call that may be repeated goes to another node
 	hasPlace   bool          // among Config.MaxCalls
@@ -104,7 +104,7 @@ func (c *call) begin(ctx context.Context) error {
 		c.leavePlace()
 		return err
 	}
-	if !c.isRepeatable() && c.keyspace.takesWriters() {
+	if !c.isRepeatable() && !c.takesNoWriter && c.keyspace.takesWriters() {
 		c.writer = c.keyspace.client.writers.borrow()
 		c.writerTag = c.writer.next()
 	}
@@ -127,7 +127,7 @@ func maxSilenceBefore(deadline time.Time) time.Duration {
 }
 
 func (c *call) takePlace(ctx context.Context) error {
-	if c.hasPlace || c.isForLock || c.openStream != nil {
+	if c.hasPlace || c.isForLock || c.line != nil || c.openStream != nil {
 		return nil
 	}
 	if c.waitsOnlyForLocks && !c.hasLockWait {

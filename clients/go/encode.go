@@ -20,7 +20,8 @@ const (
 )
 
 var methods = map[string]string{
-	"get": http.MethodGet, "put": http.MethodPut, "delete": http.MethodDelete, "touch": http.MethodPatch, "add": http.MethodPatch,
+	"get": http.MethodGet, "head": http.MethodHead, "put": http.MethodPut,
+	"delete": http.MethodDelete, "touch": http.MethodPatch, "add": http.MethodPatch,
 }
 
 // asRequest returns the request that has only this operation. Its body is the operation's value.
@@ -31,20 +32,27 @@ func (op Op) asRequest(keyspace string) (request, error) {
 	} else {
 		r.query = append(r.query, "key64="+base64URL.EncodeToString([]byte(op.key)))
 	}
-	for _, option := range op.options {
+	err := r.addOptions(op.options)
+	return r, err
+}
+
+func (r *request) addOptions(options []Option) error {
+	for _, option := range options {
 		switch {
 		case option.value == "" || !isPrintableASCII(option.value):
-			return r, errors.New("kvorum: an option is empty, or not printable ASCII")
+			return errors.New("kvorum: an option is empty, or not printable ASCII")
 		case option.header == "":
 			r.query = append(r.query, option.parameter+"="+option.value)
-		case !r.isWrite && option != wantDeadline:
-			return r, fmt.Errorf("kvorum: a get takes no %s", option.header)
+		case r.isWrite && option.isIfChanged():
+			return errors.New("kvorum: a write takes no IfChanged")
+		case r.method != http.MethodPost && !r.isWrite && (option == IfAbsent() || option.header == idempotencyHeader):
+			return errors.New("kvorum: a get takes neither IfAbsent nor IdempotencyKey")
 		default:
-			r.header = append(r.header, headerField{option.header, option.value})
+			r.header = append(slices.Clip(r.header), headerField{option.header, option.value})
 			r.isIdempotent = r.isIdempotent || option.header == idempotencyHeader
 		}
 	}
-	return r, nil
+	return nil
 }
 
 // Proxies merge slashes, resolve dots, and decode twice.
@@ -66,8 +74,8 @@ var lineOptions = map[string][]string{
 	"put":    {"ifMatch", "ifNoneMatch", "ifDeadline", "ttl", ttlMillisMember},
 	"delete": {"ifMatch", "ifNoneMatch"},
 	"touch":  {"ifMatch", "ifNoneMatch", "ttl"},
-	"add":    {"ifMatch", "ifNoneMatch", "ttl", "by", "min", "max"},
-	"check":  {"ifMatch", "ifNoneMatch"},
+	"add":    {"ifMatch", "ifNoneMatch", "ttl", "ttlIfNone", "by", "min", "max"},
+	"check":  {"ifMatch", "ifNoneMatch", "ifDeadline"},
 }
 
 // checkAsLine finds the faults for which a node would reject the operation's whole batch.
@@ -85,8 +93,7 @@ func (op Op) checkAsLine() error {
 	}
 	for _, option := range op.options {
 		if !slices.Contains(lineOptions[op.kind], option.member) {
-			name := option.parameter + option.header
-			return invalid(http.StatusBadRequest, "bad-body", fmt.Sprintf("%s in a batch takes no option %q", op.kind, name))
+			return invalid(http.StatusBadRequest, "bad-body", fmt.Sprintf("%s in a batch takes no option %q", op.kind, option.name()))
 		}
 	}
 	if fault := op.faultOfOptions(); fault != "" {
@@ -100,7 +107,10 @@ func (op Op) faultOfOptions() string {
 	if op.keepsTTL() && op.kind != "put" {
 		return "only a put takes KeepTTL"
 	}
-	if text := op.member("ttl"); text != "" && text != "none" && !op.keepsTTL() {
+	if op.member("ttl") != "" && op.member("ttlIfNone") != "" {
+		return "TTLIfNone contradicts TTL"
+	}
+	if text := op.member("ttl") + op.member("ttlIfNone"); text != "" && text != "none" && !op.keepsTTL() {
 		if ttl, err := time.ParseDuration(text); err != nil || ttl < minTTL || ttl > maxTTL {
 			return "a TTL must be from a second to 3650 days, and not " + text
 		}

@@ -14,11 +14,14 @@ var (
 
 	ErrNotFound        = errors.New("kvorum: there is no such key")
 	ErrConditionFailed = errors.New("kvorum: the condition did not hold")
+	ErrNotModified     = errors.New("kvorum: the key has not changed")
 	ErrOutOfRange      = errors.New("kvorum: the sum is out of range")
 	ErrHistoryGone     = errors.New("kvorum: the history no longer has the changes after the cursor")
 	ErrLocked          = errors.New("kvorum: the lock is held")
 	ErrLockLost        = errors.New("kvorum: the lock is lost")
 	ErrClosed          = errors.New("kvorum: the client is closed")
+
+	ErrSnapshotIncomplete = errors.New("kvorum: the snapshot is incomplete: its range is too large, or the timeout too short")
 )
 
 var errNoETag = errors.New("kvorum: the answer has no ETag: a proxy must keep that header")
@@ -26,6 +29,7 @@ var errNoETag = errors.New("kvorum: the answer has no ETag: a proxy must keep th
 var errorsByType = map[string]error{
 	"key-not-found":       ErrNotFound,
 	"precondition-failed": ErrConditionFailed,
+	"not-modified":        ErrNotModified,
 	"out-of-range":        ErrOutOfRange,
 	"history-gone":        ErrHistoryGone,
 }

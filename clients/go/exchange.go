@@ -59,6 +59,10 @@ func (x *exchange) run(ctx context.Context) *Error {
 }
 
 func (x *exchange) sendAndRead(ctx context.Context) *Error {
+	explain := explainOf(ctx)
+	if explain != nil && x.request.openStream == nil {
+		x.request.query = append(x.request.query, "explain=true")
+	}
 	response, err := x.send(ctx)
 	if err != nil {
 		failure := x.noAnswer(ctx, err)
@@ -76,6 +80,12 @@ func (x *exchange) sendAndRead(ctx context.Context) *Error {
 		return nil
 	}
 	defer a.Body.Close()
+	if explain != nil && a.Header.Get("Server-Timing") != "" {
+		explain(a.Header.Get("Server-Timing"))
+	}
+	if x.request.method == http.MethodHead {
+		a.ContentLength = 0 // the header names the size of a body that doesn't come
+	}
 	if err := a.readBody(progressReader{a.Body, x.onAnswerProgress}, cmp.Or(x.request.maxAnswerBytes, maxBodyBytes)); err != nil {
 		if x.request.maxAnswerBytes == 0 || !errors.As(err, new(*http.MaxBytesError)) {
 			return x.noAnswer(ctx, err)

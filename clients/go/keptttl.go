@@ -2,6 +2,7 @@ package kvorum
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"time"
 )
@@ -18,9 +19,9 @@ type txRead struct {
 }
 
 // readForTx asks for the deadline until a node has said that the cluster keeps TTLs. Later reads are
-// plain gets, which can be joined.
-func (k *Keyspace) readForTx(ctx context.Context, key string) (read txRead) {
-	if k.client.clusterKeepsTTLs.Load() {
+// plain gets, which can be joined, unless the options have wantDeadline.
+func (k *Keyspace) readForTx(ctx context.Context, key string, options ...Option) (read txRead) {
+	if k.client.clusterKeepsTTLs.Load() && !slices.Contains(options, wantDeadline) {
 		read.Entry, read.Err = k.Get(ctx, key)
 		read.clusterKeepsTTLs = true
 		return read
@@ -47,8 +48,21 @@ func (read txRead) keepingTTL() []Option {
 		left := read.TTL.Milliseconds() - time.Since(read.ended).Milliseconds()
 		options[0] = Option{member: ttlMillisMember, value: strconv.FormatInt(max(1, left), 10)}
 	}
-	if read.deadline != "" { // otherwise the put could undo a touch that came after the read
-		options = append(options, Option{member: "ifDeadline", value: read.deadline})
+	return append(options, read.sameDeadline()...) // otherwise the put could undo a touch that came after the read
+}
+
+// unchanged is the condition that the key has the version that this read has found, or is still missing.
+func (read txRead) unchanged() Option {
+	if read.Err != nil {
+		return IfAbsent()
 	}
-	return options
+	return IfMatch(read.ETag)
+}
+
+// sameDeadline is the condition that the key's TTL is unchanged, if the node has told the deadline.
+func (read txRead) sameDeadline() []Option {
+	if read.deadline == "" {
+		return nil
+	}
+	return []Option{{member: "ifDeadline", value: read.deadline}}
 }

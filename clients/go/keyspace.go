@@ -2,6 +2,8 @@ package kvorum
 
 import (
 	"context"
+	"errors"
+	"net/http"
 	"slices"
 	"strconv"
 	"sync/atomic"
@@ -31,13 +33,33 @@ type Entry struct {
 // Int reads the value as a counter.
 func (e Entry) Int() (int64, error) { return strconv.ParseInt(string(e.Value), 10, 64) }
 
-// Get fails with [ErrNotFound] if there is no such key. It takes [Stale].
+// Get fails with [ErrNotFound] if there is no such key. It takes [Lease], [Stale], [MaxStaleness],
+// [R], [IfMatch], [IfChanged] and [Wait].
 func (k *Keyspace) Get(ctx context.Context, key string, options ...Option) (Entry, error) {
 	return k.do(ctx, Op{"get", key, nil, options})
 }
 
-// Put sets a key, and removes its earlier TTL unless it has [KeepTTL]. It also takes [TTL] and a
-// condition such as [IfMatch].
+// GetAndTouch reads a key and gives it a new TTL, in one request. The entry has the new TTL. It fails
+// with [ErrNotFound] if there is no such key.
+func (k *Keyspace) GetAndTouch(ctx context.Context, key string, ttl time.Duration) (Entry, error) {
+	results, err := k.atomic(ctx, []Op{OpGet(key), OpTouch(key, ttl)}, nil)
+	if errors.Is(err, ErrConditionFailed) { // a touch fails its batch in this way if the key is missing
+		endpoint := lastAttempt(err).Endpoint
+		return Entry{}, &Error{Endpoint: endpoint, Status: http.StatusNotFound, Type: "key-not-found", Detail: "there is no such key", Key: key}
+	} else if err != nil {
+		return Entry{}, err
+	} else if results[0].Err != nil { // a repeat has found the key gone
+		return Entry{}, results[0].Err
+	}
+	entry := results[0].Entry
+	if entry.TTL = ttl; ttl == NoTTL {
+		entry.TTL = 0
+	}
+	return entry, nil
+}
+
+// Put sets a key, and removes its earlier TTL unless it has [KeepTTL]. It also takes [TTL], [W],
+// [Wait] and a condition such as [IfMatch].
 func (k *Keyspace) Put(ctx context.Context, key string, value []byte, options ...Option) (ETag, error) {
 	entry, err := k.do(ctx, OpPut(key, value, options...))
 	return entry.ETag, err
@@ -56,8 +78,8 @@ func (k *Keyspace) Touch(ctx context.Context, key string, ttl time.Duration, opt
 	return err
 }
 
-// Add adds to a counter, and returns the sum. A missing key counts as 0. It takes [Min], [Max], [TTL]
-// and a condition.
+// Add adds to a counter, and returns the sum. A missing key counts as 0. It takes [Min], [Max], [TTL],
+// [TTLIfNone] and a condition.
 func (k *Keyspace) Add(ctx context.Context, key string, amount int64, options ...Option) (int64, error) {
 	entry, err := k.do(ctx, OpAdd(key, amount, options...))
 	if err != nil {
@@ -67,12 +89,12 @@ func (k *Keyspace) Add(ctx context.Context, key string, amount int64, options ..
 }
 
 func (k *Keyspace) do(ctx context.Context, op Op) (Entry, error) {
-	deadline := deadlineOf(ctx, k.client.timeout)
-	if slices.Contains(op.options, Stale()) {
-		return k.sendAlone(ctx, op, &call{deadline: deadline})
+	if slices.Contains(op.options, Stale()) || slices.ContainsFunc(op.options, Option.isWait) {
+		return waitFor(ctx, k, op, func(op Op, c *call) (Entry, error) { return k.sendAlone(ctx, op, c) })
 	}
+	deadline := deadlineOf(ctx, k.client.timeout)
 	shard := k.shardOf(op.key)
-	if k.client.joining != nil && shard != unknownShard && op.isJoinable() && time.Until(deadline) >= minJoinedTime {
+	if k.client.joining != nil && shard != unknownShard && op.isJoinable() && time.Until(deadline) >= minJoinedTime && explainOf(ctx) == nil {
 		return k.join(ctx, op, shard, deadline)
 	}
 	return k.sendAlone(ctx, op, &call{deadline: deadline, leader: shard.leader})
@@ -87,6 +109,9 @@ func (k *Keyspace) sendAlone(ctx context.Context, op Op, c *call) (result Entry,
 	// A lock's renewals need no writer, so they work while a shard has no room for writers.
 	c.isIdempotent = c.isIdempotent || c.isForLock && op.kind == "touch"
 	c.read = func(a *answer) *Error {
+		if a.StatusCode == http.StatusNotModified && slices.ContainsFunc(op.options, Option.isIfChanged) {
+			return a.failure(a.StatusCode, "not-modified", "the key has not changed")
+		}
 		entry, ok := a.entry(op)
 		if !ok {
 			return a.foreign()

@@ -15,8 +15,8 @@ const (
 // maxLeaveTime is how long a waiter whose context has ended waits for the outcome of its request.
 const maxLeaveTime = 250 * time.Millisecond
 
-// A lineWait lets the put that takes a lock wait in the line of its key. Only the first attempt waits.
-// A repeat just learns whether that one has taken the lock.
+// A lineWait lets a put wait in the line of its key, or a get for a change. Only the first attempt waits.
+// A repeat just learns whether that one has taken the key.
 type lineWait struct {
 	since    time.Time // when the waiter began, which keeps its place from one request to the next
 	duration time.Duration
@@ -38,8 +38,10 @@ func (w *lineWait) prepare(ctx context.Context, x *exchange, isFirst bool) conte
 		duration, ctx = w.duration, w.ctx
 		x.maxSilence, x.deadline, x.waitsInLine = x.maxSilence+duration, x.deadline.Add(duration), true
 	}
-	waited := max(time.Since(w.since), time.Millisecond)
-	x.request.query = append(x.request.query, "wait="+millis(duration), "waited="+millis(waited))
+	x.request.query = append(x.request.query, "wait="+millis(duration))
+	if x.request.isWrite {
+		x.request.query = append(x.request.query, "waited="+millis(max(time.Since(w.since), time.Millisecond)))
+	}
 	return ctx
 }
 

@@ -35,4 +35,4 @@ func OpAdd(key string, amount int64, options ...Option) Op {
 // OpCheck makes an atomic batch fail unless the condition holds.
 func OpCheck(key string, condition Option) Op { return Op{"check", key, nil, []Option{condition}} }
 
-func (op Op) isWrite() bool { return op.kind != "get" && op.kind != "check" }
+func (op Op) isWrite() bool { return op.kind != "get" && op.kind != "head" && op.kind != "check" }

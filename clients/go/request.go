@@ -11,13 +11,14 @@ import (
 
 // A request is what all attempts of a call send, and says how their answers are read.
 type request struct {
-	method       string
-	path         string   // escaped
-	query        []string // escaped, each as name=value
-	header       []headerField
-	body         []byte
-	isWrite      bool
-	isIdempotent bool // a write that may be repeated without a writer
+	method        string
+	path          string   // escaped
+	query         []string // escaped, each as name=value
+	header        []headerField
+	body          []byte
+	isWrite       bool
+	isIdempotent  bool // a write that may be repeated without a writer
+	takesNoWriter bool // nodes take none for the deletion of a range
 
 	// maxAnswerBytes, if set, makes a longer answer end the call. Only reads may set it.
 	maxAnswerBytes int64

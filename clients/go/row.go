@@ -19,6 +19,9 @@ type row struct {
 	TTLMs                int64
 	Node, Leader         string
 	HashFrom, HashTo     int64
+	Folder               string
+	Folder64             encodedBytes
+	Count, Bytes         int64
 }
 
 func (r *row) entry() Entry {
@@ -29,6 +32,15 @@ func (r *row) entry() Entry {
 		TTL:   time.Duration(r.TTLMs) * time.Millisecond,
 	}
 }
+
+func (r *row) folder() string { return r.Folder + string(r.Folder64) }
+
+func (r *row) keyInfo() KeyInfo {
+	entry := r.entry()
+	return KeyInfo{Key: entry.Key + r.folder(), ValueBytes: r.Bytes, ETag: entry.ETag, TTL: entry.TTL, IsFolder: r.folder() != ""}
+}
+
+func (r *row) count() Count { return Count{r.folder(), r.Count, r.Bytes} }
 
 type encodedBytes []byte
 

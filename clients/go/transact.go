@@ -15,8 +15,9 @@ import (
 // goroutine.
 type Tx struct {
 	keyspace *Keyspace
-	get      func(key string) txRead
+	get      func(key string, options ...Option) txRead
 	reads    map[string]txRead
+	ttlReads map[string]txRead
 	writes   map[string]Op   // nil when the function has returned
 	deleted  map[string]bool // a later put of such a key has no TTL to keep
 	err      error           // forbids the commit, even if the function ignores it
@@ -29,9 +30,9 @@ type Tx struct {
 // An error of the function writes nothing, and is returned if its reads were of one moment.
 func (k *Keyspace) Transact(ctx context.Context, function func(*Tx) error) error {
 	deadline, turns := deadlineOf(ctx, k.client.timeout), k.client.turns
-	conflict, err := k.runOnce(ctx, function, func(key string) txRead {
+	conflict, err := k.runOnce(ctx, function, func(key string, options ...Option) txRead {
 		turns.take(ctx, key, time.Until(deadline)/2)()
-		return k.readForTx(ctx, key)
+		return k.readForTx(ctx, key, options...)
 	})
 	if conflict == nil {
 		return err
@@ -43,14 +44,14 @@ func (k *Keyspace) Transact(ctx context.Context, function func(*Tx) error) error
 			conflict.Detail = "others keep changing the keys of the transaction"
 			return fmt.Errorf("kvorum: %w: %w", stop, conflict)
 		}
-		conflict, err = k.runOnce(ctx, function, func(key string) txRead { return k.readForTx(ctx, key) })
+		conflict, err = k.runOnce(ctx, function, func(key string, options ...Option) txRead { return k.readForTx(ctx, key, options...) })
 	}
 	return err
 }
 
-func (k *Keyspace) runOnce(ctx context.Context, function func(*Tx) error, get func(string) txRead) (conflict *Error, err error) {
+func (k *Keyspace) runOnce(ctx context.Context, function func(*Tx) error, get func(string, ...Option) txRead) (conflict *Error, err error) {
 	writes := map[string]Op{}
-	tx := &Tx{keyspace: k, get: get, reads: map[string]txRead{}, writes: writes, deleted: map[string]bool{}}
+	tx := &Tx{keyspace: k, get: get, reads: map[string]txRead{}, ttlReads: map[string]txRead{}, writes: writes, deleted: map[string]bool{}}
 	err = function(tx)
 	tx.writes = nil
 	if tx.err != nil || errors.Is(err, ErrOutcomeUnknown) {
@@ -59,7 +60,14 @@ func (k *Keyspace) runOnce(ctx context.Context, function func(*Tx) error, get fu
 	if err != nil {
 		clear(writes)
 	}
-	_, failed := k.Atomic(ctx, commitOps(tx.reads, writes, tx.deleted)...)
+	ops := commitOps(tx.reads, writes, tx.deleted)
+	for key, read := range tx.ttlReads {
+		ops = append(ops, Op{"check", key, nil, append(read.sameDeadline(), read.unchanged())})
+	}
+	if len(writes) == 0 && len(ops) < 2 {
+		return nil, err // a single read is of one moment
+	}
+	_, failed := k.Atomic(ctx, ops...)
 	if errors.Is(failed, ErrConditionFailed) {
 		return lastAttempt(failed), nil
 	}
@@ -67,14 +75,8 @@ func (k *Keyspace) runOnce(ctx context.Context, function func(*Tx) error, get fu
 }
 
 func commitOps(reads map[string]txRead, writes map[string]Op, deleted map[string]bool) (ops []Op) {
-	if len(writes) == 0 && len(reads) < 2 {
-		return nil // a single read is of one moment
-	}
 	for key, read := range reads {
-		unchanged := IfMatch(read.ETag)
-		if read.Err != nil {
-			unchanged = IfAbsent()
-		}
+		unchanged := read.unchanged()
 		if write, ok := writes[key]; ok {
 			if write.kind == "put" && !deleted[key] && (write.member("ttl") == "" || write.keepsTTL()) {
 				write.options = read.keepingTTL()
@@ -100,6 +102,16 @@ func (tx *Tx) Get(key string) ([]byte, error) {
 	}
 	read := tx.read(key)
 	return slices.Clone(read.Value), read.Err
+}
+
+// TTL returns the time that a key had left before the transaction, 0 for a permanent key, or [ErrNotFound].
+// The function then also runs again if another client changes that TTL.
+func (tx *Tx) TTL(key string) (time.Duration, error) {
+	read := tx.readOnce(tx.ttlReads, key, wantDeadline)
+	if _, ok := tx.reads[key]; !ok {
+		tx.reads[key] = read
+	}
+	return read.TTL, read.Err
 }
 
 // Put sets a key at the commit. It takes [TTL] or [KeepTTL]. Without them, a key that the function has
@@ -138,16 +150,18 @@ func (tx *Tx) write(op Op) {
 	tx.writes[op.key] = op
 }
 
-func (tx *Tx) read(key string) txRead {
-	read, ok := tx.reads[key]
+func (tx *Tx) read(key string) txRead { return tx.readOnce(tx.reads, key) }
+
+func (tx *Tx) readOnce(reads map[string]txRead, key string, options ...Option) txRead {
+	read, ok := reads[key]
 	if !ok {
-		if read = tx.get(key); read.Err == nil && read.ETag == 0 {
+		if read = tx.get(key, options...); read.Err == nil && read.ETag == 0 {
 			read.Err = errNoETag
 		}
 		if !errors.Is(read.Err, ErrNotFound) {
 			tx.err = cmp.Or(tx.err, read.Err)
 		}
-		tx.reads[key] = read
+		reads[key] = read
 	}
 	return read
 }

@@ -42,15 +42,8 @@ func (w *waiter) acquire(ctx context.Context, ttl time.Duration) (*Lock, error) 
 
 // try goes on as long as its requests wait for all their time, and so keeps its place in the line.
 func (w *waiter) try(ctx context.Context, ttl time.Duration) (*Lock, error) {
-	untilClosed, cancel := context.WithCancel(ctx)
+	untilClosed, cancel := w.keyspace.client.untilClosed(ctx)
 	defer cancel()
-	go func() {
-		select {
-		case <-w.keyspace.client.closed:
-			cancel()
-		case <-untilClosed.Done():
-		}
-	}()
 	for !w.onlyPolls {
 		line, began := newLineWait(untilClosed, w.since), time.Now()
 		lock, err := w.keyspace.tryLock(ctx, w.key, ttl, w.holder, w.waits, line)

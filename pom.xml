@@ -50,6 +50,7 @@
     <!-- The operator framework brings this Fabric8; no other fits it. -->
     <operator-framework.version>5.5.0</operator-framework.version>
     <fabric8.version>7.8.0</fabric8.version>
+    <shedlock.version>7.13.0</shedlock.version>
     <slf4j.version>2.0.20</slf4j.version>
     <junit.version>5.14.5</junit.version>
     <testcontainers.version>2.0.5</testcontainers.version>

@@ -54,6 +54,39 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Its SLF4J is nearer than the node's own, so it would take that one's place in lib. -->
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>${shedlock.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-api</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- ShedLock's tests for lock providers. Later releases of ShedLock don't publish them. -->
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-test-support</artifactId>
+      <version>6.6.1</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- For ShedLock's tests, which need no Byte Buddy. Selenium keeps its own version of that. -->
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <version>3.27.7</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>net.bytebuddy</groupId>
+          <artifactId>byte-buddy</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <!-- Tests of the console. Selenium Manager would download browsers and report its use. Selenium's Guava and OpenTelemetry
            are nearer than the node's own, so they would take their place in lib. -->
       <groupId>org.seleniumhq.selenium</groupId>

@@ -27,6 +27,13 @@
       <artifactId>jackson-databind</artifactId>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <!-- Only for the package dev.kvorum.shedlock, whose users have ShedLock already. -->
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>${shedlock.version}</version>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DependenciesTest {
 
   private static final Pattern OPTIONAL =
-      Pattern.compile("com/fasterxml/jackson/(?!core/)|dev/kvorum/client/admin/");
+      Pattern.compile("com/fasterxml/jackson/(?!core/)|dev/kvorum/client/admin/|shedlock");
 
   @ParameterizedTest
   @ValueSource(strings = {"", "call", "http", "lock", "tls"})

@@ -19,13 +19,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Programs that were written against a release keep working: nothing public in this package goes or
- * changes. The packages below it are internal.
+ * Programs that were written against a release keep working: nothing public in this package or in
+ * {@code dev.kvorum.shedlock} goes or changes. The packages below this one are internal.
  */
 class PublicApiTest {
 
   private static final Path RECORDED = Path.of("src/test/resources/public-api.txt");
-  private static final Path CLASSES = Path.of("target/classes/dev/kvorum/client");
   private static final String PACKAGE = "dev.kvorum.client.";
 
   @Test
@@ -52,11 +51,17 @@ class PublicApiTest {
   }
 
   private static Set<String> declared() throws IOException, ClassNotFoundException {
+    Set<String> lines = declaredIn(PACKAGE);
+    lines.addAll(declaredIn("dev.kvorum.shedlock."));
+    return lines;
+  }
+
+  private static Set<String> declaredIn(String prefix) throws IOException, ClassNotFoundException {
     Set<String> lines = new TreeSet<>();
-    try (Stream<Path> files = Files.list(CLASSES)) {
+    try (Stream<Path> files = Files.list(Path.of("target/classes", prefix.split("\\.")))) {
       for (String file : files.map(path -> path.getFileName().toString()).toList()) {
         if (file.endsWith(".class")) {
-          Class<?> type = Class.forName(PACKAGE + file.replace(".class", ""));
+          Class<?> type = Class.forName(prefix + file.replace(".class", ""));
           if (isVisible(type)) {
             describe(type)
                 .forEach(line -> lines.add((type.getName() + ": " + line).replace(PACKAGE, "")));
@@ -75,7 +80,7 @@ class PublicApiTest {
     return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
   }
 
-  /** The type, its supertypes, and its members with those that it inherits from this package. */
+  /** The type, its supertypes, and its members with those that it inherits from our types. */
   private static Stream<String> describe(Class<?> type) {
     Stream<String> supertypes =
         Stream.concat(
@@ -91,7 +96,7 @@ class PublicApiTest {
                 type.getDeclaredFields())
             .flatMap(Stream::of)
             .filter(member -> isVisible(member.getModifiers()) && !member.isSynthetic())
-            .filter(member -> member.getDeclaringClass().getName().startsWith(PACKAGE))
+            .filter(member -> member.getDeclaringClass().getName().startsWith("dev.kvorum."))
             .map(PublicApiTest::describe);
     // JDK 17 doesn't print whether a type is sealed.
     String declaration = type.toGenericString().replaceAll("(non-)?sealed ", "");

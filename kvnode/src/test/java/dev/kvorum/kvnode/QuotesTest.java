@@ -11,12 +11,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The code that guides show stands in a file that {@code .ci/clients} tests. */
+/** The code that guides show stands in a file that a test runs. */
 class QuotesTest {
   @ParameterizedTest
   @CsvSource({
     "go-client.md, go, clients/go/example_test.go",
     "python-client.md, python, clients/python/tests/cluster/test_manual.py",
+    "adapters.md, python, clients/python/tests/django_backend/settings.py",
+    "adapters.md, java, kvnode/src/test/java/dev/kvorum/kvnode/process/ShedLockProcessTest.java",
     "all-changes.md, python, examples/search/search.py",
     "transactions.md, java, examples/orders/src/main/java/dev/kvorum/examples/orders/Shop.java"
   })

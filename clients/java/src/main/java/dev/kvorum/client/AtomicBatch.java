@@ -118,7 +118,7 @@ public final class AtomicBatch {
   /**
    * Sends the batch, which is expected to succeed.
    *
-   * @param options {@link Option#timeout}, {@link Option#idempotencyKey}
+   * @param options {@link Option#timeout}, {@link Option#explain}, {@link Option#idempotencyKey}
    * @throws NotDoneException also if the batch is aborted, with the problem of the failed step
    */
   public AtomicResult.Committed commit(Option... options) {
@@ -128,7 +128,7 @@ public final class AtomicBatch {
   /**
    * Sends the batch, and returns an abort as a result.
    *
-   * @param options {@link Option#timeout}, {@link Option#idempotencyKey}
+   * @param options {@link Option#timeout}, {@link Option#explain}, {@link Option#idempotencyKey}
    */
   public AtomicResult tryCommit(Option... options) {
     return AtomicCall.send(dispatcher, List.copyOf(operations), options).result();

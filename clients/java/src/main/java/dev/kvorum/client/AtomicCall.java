@@ -4,6 +4,7 @@ import dev.kvorum.client.KeyspaceCalls.Begun;
 import dev.kvorum.client.call.Repetition;
 import dev.kvorum.client.http.Request;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -11,8 +12,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * An atomic batch with the node's replies. It either reads or writes: to the repeat of a batch that
- * does both, a node answers with the values of that later time.
+ * An atomic batch with the node's replies. Those of applications either read or write: to the
+ * repeat of a batch that does both, a node answers with the values of that later time.
  */
 record AtomicCall(List<Operation> operations, List<Reply> replies, boolean isCommitted) {
   private static final int NOT_DONE = 424;
@@ -23,7 +24,9 @@ record AtomicCall(List<Operation> operations, List<Reply> replies, boolean isCom
     }
     CallOptions checked =
         CallOptions.of(
-            "commit", List.of(Option.Kind.TIMEOUT, Option.Kind.IDEMPOTENCY_KEY), options);
+            "commit",
+            List.of(Option.Kind.TIMEOUT, Option.Kind.EXPLAIN, Option.Kind.IDEMPOTENCY_KEY),
+            options);
     Begun begun = dispatcher.calls().begin("atomic", hasWrite(operations), checked);
     return send(dispatcher, operations, begun, checked);
   }
@@ -54,6 +57,23 @@ record AtomicCall(List<Operation> operations, List<Reply> replies, boolean isCom
     return IntStream.range(0, keys.length)
         .mapToObj(i -> call.replies.get(i).entry(call.operations.get(i).key()))
         .toList();
+  }
+
+  /** A repeat may return a later value, which is still one that the key had during the call. */
+  static Optional<Entry> getAndTouch(
+      Dispatcher dispatcher, byte[] key, Duration ttl, Option... options) {
+    CallOptions checked =
+        CallOptions.of("getAndTouch", List.of(Option.Kind.TIMEOUT, Option.Kind.EXPLAIN), options);
+    Operation get = Operation.get(key);
+    List<Operation> lines = List.of(get, Operation.touch(key, Option.ttl(ttl), Condition.always()));
+    AtomicCall call =
+        send(dispatcher, lines, dispatcher.calls().begin("getAndTouch", true, checked), checked);
+    if (call.result() instanceof AtomicResult.Aborted aborted
+        && aborted.problem().type().equals("precondition-failed")) {
+      return Optional.empty(); // a touch fails its batch in this way if the key is missing
+    }
+    call.committed();
+    return call.replies.get(0).entry(get.key()).map(entry -> entry.withTtl(ttl));
   }
 
   AtomicResult.Committed committed() {

@@ -12,6 +12,7 @@ import java.io.EOFException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Writes operations as the lines of a batch, and reads the node's replies to them. */
 final class BatchLines {
@@ -49,7 +50,7 @@ final class BatchLines {
       appendText(lines, "by", Long.toString(operation.by()));
     }
     Condition condition = operation.condition();
-    if (condition.isAbsent) {
+    if (condition.ifNoneMatch.isPresent()) {
       appendText(lines, "ifNoneMatch", "*");
     } else if (condition.ifMatch.isPresent()) {
       appendText(lines, "ifMatch", condition.ifMatch.get().replace("\"", "\\\""));
@@ -114,7 +115,8 @@ final class BatchLines {
           Optional.empty(),
           false,
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          OptionalLong.empty());
     }
     String type =
         row.has("type")

@@ -14,7 +14,7 @@ final class CallOptions {
   static final CallOptions NONE = new CallOptions(List.of());
 
   static final List<Kind> OF_READ =
-      List.of(Kind.TIMEOUT, Kind.CONSISTENCY, Kind.MAX_STALENESS, Kind.R);
+      List.of(Kind.TIMEOUT, Kind.CONSISTENCY, Kind.MAX_STALENESS, Kind.R, Kind.EXPLAIN);
 
   /** Those that a line of a batch has as members. */
   static final List<Kind> OF_LINE = List.of(Kind.TTL, Kind.TTL_IF_NONE, Kind.MIN, Kind.MAX);
@@ -86,6 +86,10 @@ final class CallOptions {
     return number(Kind.TIMEOUT, otherwise.toNanos());
   }
 
+  long waitNanos() {
+    return number(Kind.WAIT, 0);
+  }
+
   Optional<ExchangeListener> listener() {
     Optional<Option> option = find(Kind.EXPLAIN);
     return option.isPresent() ? option.get().listener : Optional.empty();
@@ -115,7 +119,8 @@ final class CallOptions {
                 option.text.equals("none")
                     || option.equals(Option.keepTtl())
                     || (option.number >= TTL_MIN.toMillis() && option.number <= TTL_MAX.toMillis());
-            case TIME_LEFT, CONSISTENCY, MAX_STALENESS, R, W, EXPLAIN, IDEMPOTENCY_KEY -> false;
+            case TIME_LEFT, CONSISTENCY, MAX_STALENESS, R, W, EXPLAIN, WAIT, IDEMPOTENCY_KEY ->
+                false;
           };
       if (!fits) {
         return false;

@@ -3,28 +3,29 @@ package dev.kvorum.client;
 import dev.kvorum.client.http.Request;
 import java.util.Optional;
 
-/** What must hold of a key at the moment when a write is applied. Immutable. */
+/** What must hold of a key at the moment when a write is applied, or of a read. Immutable. */
 public final class Condition {
-  private static final Condition ALWAYS = new Condition(Optional.empty(), false);
-  private static final Condition EXISTS = new Condition(Optional.of("*"), false);
-  private static final Condition ABSENT = new Condition(Optional.empty(), true);
+  private static final Condition ALWAYS = new Condition(Optional.empty(), Optional.empty());
+  private static final Condition EXISTS = new Condition(Optional.of("*"), Optional.empty());
+  private static final Condition ABSENT = new Condition(Optional.empty(), Optional.of("*"));
 
   /** A version has up to 20 digits, and its ETag two quotes more. */
   private static final int ETAG_LENGTH_MAX = 22;
 
   final Optional<String> ifMatch;
-  final boolean isAbsent;
+  final Optional<String> ifNoneMatch;
 
   /** Only in an atomic batch. */
   final Optional<String> ifDeadline;
 
-  private Condition(Optional<String> ifMatch, boolean isAbsent) {
-    this(ifMatch, isAbsent, Optional.empty());
+  private Condition(Optional<String> ifMatch, Optional<String> ifNoneMatch) {
+    this(ifMatch, ifNoneMatch, Optional.empty());
   }
 
-  private Condition(Optional<String> ifMatch, boolean isAbsent, Optional<String> ifDeadline) {
+  private Condition(
+      Optional<String> ifMatch, Optional<String> ifNoneMatch, Optional<String> ifDeadline) {
     this.ifMatch = ifMatch;
-    this.isAbsent = isAbsent;
+    this.ifNoneMatch = ifNoneMatch;
     this.ifDeadline = ifDeadline;
   }
 
@@ -37,7 +38,18 @@ public final class Condition {
     if (!version.isKnown()) {
       throw new IllegalArgumentException("the version is unknown, as a proxy has removed the ETag");
     }
-    return new Condition(Optional.of("\"" + version + "\""), false);
+    return new Condition(Optional.of("\"" + version + "\""), Optional.empty());
+  }
+
+  /**
+   * The key has another version than this, or is missing. It is meant for {@link
+   * Keyspace#getIf(String, Condition, Option...)}. A write with it is not repeated after a lost
+   * answer, and an atomic batch can't check it.
+   *
+   * @throws IllegalArgumentException for {@link Version#UNKNOWN}
+   */
+  public static Condition isNot(Version version) {
+    return new Condition(Optional.empty(), is(version).ifMatch);
   }
 
   /** The key exists. */
@@ -69,20 +81,23 @@ public final class Condition {
    * @param header as {@code "7", "9"}
    */
   public static Condition ifMatch(String header) {
-    return new Condition(Optional.of(Request.checkHeader("If-Match", header)), false);
+    return new Condition(Optional.of(Request.checkHeader("If-Match", header)), Optional.empty());
   }
 
   Condition withDeadline(Optional<String> deadline) {
-    return new Condition(ifMatch, isAbsent, deadline);
+    return new Condition(ifMatch, ifNoneMatch, deadline);
   }
 
   /** An ETag of any length could make a batch too large for a node. */
   boolean fitsBulkLine() {
-    return ifMatch.isEmpty() || (ifMatch.get().length() <= ETAG_LENGTH_MAX && isSimple());
+    return isSimple() && (ifMatch.isEmpty() || ifMatch.get().length() <= ETAG_LENGTH_MAX);
   }
 
   /** Whether it is none, {@code *} or one version: writers and atomic batches take no other. */
   boolean isSimple() {
+    if (!ifNoneMatch.orElse("*").equals("*")) {
+      return false;
+    }
     String tag = ifMatch.orElse("*");
     if (tag.length() < 3 || !tag.startsWith("\"") || !tag.endsWith("\"")) {
       return tag.equals("*");
@@ -97,6 +112,9 @@ public final class Condition {
 
   @Override
   public String toString() {
-    return isAbsent ? "If-None-Match: *" : ifMatch.map("If-Match: "::concat).orElse("always");
+    return ifNoneMatch
+        .map("If-None-Match: "::concat)
+        .or(() -> ifMatch.map("If-Match: "::concat))
+        .orElse("always");
   }
 }

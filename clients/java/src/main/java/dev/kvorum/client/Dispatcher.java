@@ -25,7 +25,9 @@ final class Dispatcher {
   }
 
   Reply run(Operation operation) {
-    return run(operation, calls.begin(operation));
+    return operation.options().has(Option.Kind.WAIT)
+        ? KeyWait.run(calls, operation)
+        : run(operation, calls.begin(operation));
   }
 
   /** While its shard isn't known, a call goes alone: in a batch, another shard could delay it. */
@@ -37,6 +39,9 @@ final class Dispatcher {
   }
 
   <T> CompletableFuture<T> submit(Operation operation, Function<Reply, T> result) {
+    if (operation.options().has(Option.Kind.WAIT)) {
+      throw new IllegalArgumentException("'wait' is no option of an asynchronous call");
+    }
     Begun begun = calls.begin(operation);
     Optional<Problem> problem = operation.sizeProblem();
     if (problem.isPresent()) {

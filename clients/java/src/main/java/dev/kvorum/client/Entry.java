@@ -76,6 +76,10 @@ public final class Entry {
     return ttl;
   }
 
+  Entry withTtl(Duration other) {
+    return new Entry(key, value, version, Optional.of(other), staleness);
+  }
+
   boolean isTtlRead() {
     return isTtlRead;
   }

@@ -52,7 +52,7 @@ public final class Keyspace {
    * Reads a key.
    *
    * @param options {@link Option#consistency}, {@link Option#maxStaleness}, {@link Option#r},
-   *     {@link Option#timeout}
+   *     {@link Option#timeout}, {@link Option#waitUpTo}
    * @return empty only if a node says that there is no such key
    */
   public Optional<Entry> get(String key, Option... options) {
@@ -63,6 +63,64 @@ public final class Keyspace {
   public Optional<Entry> get(byte[] key, Option... options) {
     Operation get = Operation.get(key, options);
     return dispatcher.run(get).entry(get.key());
+  }
+
+  /**
+   * Reads a key if the condition holds. With {@link Condition#isNot} and {@link Option#waitUpTo} it
+   * waits for a change.
+   *
+   * @param options those of a {@link #get(String, Option...) get}
+   */
+  public ReadResult<Entry> getIf(String key, Condition condition, Option... options) {
+    return getIf(utf8(key), condition, options);
+  }
+
+  /** As {@link #getIf(String, Condition, Option...)}. */
+  public ReadResult<Entry> getIf(byte[] key, Condition condition, Option... options) {
+    Operation get = Operation.read(Operation.Type.GET, key, condition, options);
+    Reply reply = dispatcher.run(get);
+    return reply.readResult(reply.entry(get.key()));
+  }
+
+  /**
+   * Does a {@link #get(String, Option...) get} without the value. A missing key takes two requests.
+   */
+  public Optional<ListItem.Key> head(String key, Option... options) {
+    return head(utf8(key), options);
+  }
+
+  /** As {@link #head(String, Option...)}. */
+  public Optional<ListItem.Key> head(byte[] key, Option... options) {
+    return headIf(key, always(), options) instanceof ReadResult.Found<ListItem.Key> found
+        ? Optional.of(found.entry())
+        : Optional.empty();
+  }
+
+  /** Does a {@link #getIf(String, Condition, Option...) getIf} without the value. */
+  public ReadResult<ListItem.Key> headIf(String key, Condition condition, Option... options) {
+    return headIf(utf8(key), condition, options);
+  }
+
+  /** As {@link #headIf(String, Condition, Option...)}. */
+  public ReadResult<ListItem.Key> headIf(byte[] key, Condition condition, Option... options) {
+    Operation head = Operation.read(Operation.Type.HEAD, key, condition, options);
+    Reply reply = dispatcher.run(head);
+    return reply.readResult(reply.item(head.key()));
+  }
+
+  /**
+   * Reads a key and makes it expire after this time from now, in one request.
+   *
+   * @param options {@link Option#timeout}, {@link Option#explain}
+   * @return the entry with its new TTL; empty if there is no such key
+   */
+  public Optional<Entry> getAndTouch(String key, Duration ttl, Option... options) {
+    return getAndTouch(utf8(key), ttl, options);
+  }
+
+  /** As {@link #getAndTouch(String, Duration, Option...)}. */
+  public Optional<Entry> getAndTouch(byte[] key, Duration ttl, Option... options) {
+    return AtomicCall.getAndTouch(dispatcher, key, ttl, options);
   }
 
   /**
@@ -91,7 +149,8 @@ public final class Keyspace {
   /**
    * Writes a key if the condition holds: compare-and-set.
    *
-   * @param options those of a {@link #put(String, String, Option...) put}
+   * @param options those of a {@link #put(String, String, Option...) put}, and {@link
+   *     Option#waitUpTo}
    */
   public WriteResult putIf(String key, String value, Condition condition, Option... options) {
     return putIf(utf8(key), utf8(value), condition, options);
@@ -306,7 +365,7 @@ public final class Keyspace {
    * <p>The user's rate limit only slows the stream down. An interrupt, closing the client or an
    * {@link Option#timeout} ends that wait, but the client's timeout doesn't.
    *
-   * @param options those of a {@link #get(String, Option...) get}
+   * @param options those of a {@link #get(String, Option...) get}, except for a wait
    */
   public Stream<Entry> scan(Range range, Option... options) {
     return RowIterator.stream(range, rest -> streamPages.scan(rest, options));
@@ -331,7 +390,7 @@ public final class Keyspace {
    * Range#snapshot}. It waits for the user's rate limit as a {@link #scan} does.
    *
    * @param range without a limit
-   * @param options those of a {@link #get(String, Option...) get}
+   * @param options those of a {@link #get(String, Option...) get}, except for a wait
    */
   public Count count(Range range, Option... options) {
     return RowIterator.stream(
@@ -361,7 +420,7 @@ public final class Keyspace {
    * meanwhile may stay. It waits for the user's rate limit as a {@link #scan} does.
    *
    * @param range a prefix, or both bounds, none of them empty; or {@link Range#all()}
-   * @param options {@link Option#timeout}, for each of its requests
+   * @param options {@link Option#timeout} and {@link Option#explain}, for each of its requests
    * @return how many keys were deleted
    * @throws OutcomeUnknownException if it has failed after it may have deleted keys. Call it again
    *     for the rest.

@@ -29,6 +29,7 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
    * A call that has begun.
    *
    * @param headers that the application has given it
+   * @param listener of the option {@code explain}
    */
   record Begun(
       CallSubject subject,
@@ -36,14 +37,22 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
       long deadlineNanos,
       Map<String, String> headers,
       RateLimitWait rateLimitWait,
-      Optional<LineWait> line) {
+      Optional<LineWait> line,
+      Optional<ExchangeListener> listener) {
     Begun(
         CallSubject subject,
         long startNanos,
         long deadlineNanos,
         Map<String, String> headers,
         RateLimitWait rateLimitWait) {
-      this(subject, startNanos, deadlineNanos, headers, rateLimitWait, Optional.empty());
+      this(
+          subject,
+          startNanos,
+          deadlineNanos,
+          headers,
+          rateLimitWait,
+          Optional.empty(),
+          Optional.empty());
     }
 
     /** A request that begins now, with a deadline that its caller has chosen. */
@@ -59,11 +68,11 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
     Begun withHeader(String name, String value) {
       Map<String, String> all = new LinkedHashMap<>(headers);
       all.put(name, value);
-      return new Begun(subject, startNanos, deadlineNanos, all, rateLimitWait, line);
+      return new Begun(subject, startNanos, deadlineNanos, all, rateLimitWait, line, listener);
     }
 
     Begun with(RateLimitWait other) {
-      return new Begun(subject, startNanos, deadlineNanos, headers, other, line);
+      return new Begun(subject, startNanos, deadlineNanos, headers, other, line, listener);
     }
 
     /** The wait comes on top of the timeout. */
@@ -74,7 +83,8 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
           deadlineNanos + wait.nanos(),
           headers,
           rateLimitWait,
-          Optional.of(wait));
+          Optional.of(wait),
+          listener);
     }
 
     long timeoutNanos() {
@@ -97,7 +107,9 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
         now,
         now + options.timeoutNanos(settings.timeout()),
         settings.callHeaders(),
-        RateLimitWait.WITHIN_TIMEOUT);
+        RateLimitWait.WITHIN_TIMEOUT,
+        Optional.empty(),
+        options.listener());
   }
 
   Reply run(Operation operation, Begun begun, Optional<Route> route) {
@@ -105,14 +117,18 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
   }
 
   Reply run(Operation operation, Begun begun, Repetition repetition, Optional<Route> route) {
+    boolean isHead = operation.type() == Operation.Type.HEAD;
     Attempt<Reply> result =
         send(
             begun,
             operation.request(keyspace),
             repetition,
-            Reply::read,
-            operation.options().listener(),
+            isHead ? Reply::readHead : Reply::read,
             route);
+    // The answer to a HEAD has no body. Only a GET tells a missing key from the 404 of a proxy.
+    if (isHead && result.value().filter(Reply::isCompleteHead).isEmpty()) {
+      return run(operation.asGet(), begin(operation), route);
+    }
     return result.value().isPresent()
         ? result.value().get()
         : Reply.of((Failure.Answered) result.failure().orElseThrow());
@@ -129,7 +145,7 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
       Repetition repetition,
       Optional<Route> route,
       AnswerReader<T> reader) {
-    Attempt<T> result = send(begun, request, repetition, reader, Optional.empty(), route);
+    Attempt<T> result = send(begun, request, repetition, reader, route);
     if (result.value().isEmpty()) {
       throw exception(
           begun, new CallFailedException(result.failure().orElseThrow(), RetryRules.Step.NOT_DONE));
@@ -142,14 +158,13 @@ record KeyspaceCalls(String keyspace, Transport transport, CallSettings settings
       Request request,
       Repetition repetition,
       AnswerReader<T> reader,
-      Optional<ExchangeListener> listener,
       Optional<Route> route) {
     int attempts = 0;
     long deadlineNanos = begun.deadlineNanos();
     Attempt<T> result;
     while (true) {
       try (Call call = transport.begin(deadlineNanos)) {
-        call.tell(listener);
+        call.tell(begun.listener());
         call.follow(route);
         call.waitIn(begun.line());
         if (begun.subject().key().isPresent()) {

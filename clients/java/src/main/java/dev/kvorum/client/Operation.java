@@ -12,6 +12,7 @@ import static dev.kvorum.client.Option.Kind.TIMEOUT;
 import static dev.kvorum.client.Option.Kind.TTL;
 import static dev.kvorum.client.Option.Kind.TTL_IF_NONE;
 import static dev.kvorum.client.Option.Kind.W;
+import static dev.kvorum.client.Option.Kind.WAIT;
 
 import dev.kvorum.client.call.Repetition;
 import dev.kvorum.client.http.KeyTarget;
@@ -36,8 +37,9 @@ record Operation(
   private static final int VALUE_BYTES_MAX = 1 << 20;
 
   enum Type {
-    GET("get", "GET", List.of(TIMEOUT, CONSISTENCY, MAX_STALENESS, R, EXPLAIN)),
-    PUT("put", "PUT", List.of(TTL, W, TIMEOUT, EXPLAIN, IDEMPOTENCY_KEY, AT_LEAST_ONCE)),
+    GET("get", "GET", List.of(TIMEOUT, CONSISTENCY, MAX_STALENESS, R, EXPLAIN, WAIT)),
+    HEAD("head", "HEAD", GET.options),
+    PUT("put", "PUT", List.of(TTL, W, TIMEOUT, EXPLAIN, WAIT, IDEMPOTENCY_KEY, AT_LEAST_ONCE)),
     DELETE("delete", "DELETE", List.of(W, TIMEOUT, EXPLAIN, IDEMPOTENCY_KEY, AT_LEAST_ONCE)),
     TOUCH("touch", "PATCH", List.of(TTL, W, TIMEOUT, EXPLAIN, IDEMPOTENCY_KEY, AT_LEAST_ONCE)),
     ADD("add", "PATCH", List.of(TTL, TTL_IF_NONE, MIN, MAX, TIMEOUT, EXPLAIN, IDEMPOTENCY_KEY)),
@@ -75,7 +77,15 @@ record Operation(
   }
 
   static Operation get(byte[] key, Option... options) {
-    return of(Type.GET, key, NO_VALUE, 0, Condition.always(), options);
+    return read(Type.GET, key, Condition.always(), options);
+  }
+
+  static Operation read(Type type, byte[] key, Condition condition, Option... options) {
+    return of(type, key, NO_VALUE, 0, condition, options);
+  }
+
+  Operation asGet() {
+    return new Operation(Type.GET, key, value, by, condition, options);
   }
 
   static Operation put(byte[] key, byte[] value, Condition condition, Option... options) {
@@ -149,7 +159,13 @@ record Operation(
   }
 
   boolean isWrite() {
-    return type != Type.GET && type != Type.CHECK;
+    return type != Type.GET && type != Type.HEAD && type != Type.CHECK;
+  }
+
+  /** Whether a line of a bulk batch does the same as its own request. */
+  boolean fitsBulkLine() {
+    boolean isPlainGet = type == Type.GET && condition == Condition.always();
+    return (isPlainGet || isWrite()) && condition.fitsBulkLine() && options.fitsBulkLine();
   }
 
   Repetition repetition() {
@@ -167,6 +183,9 @@ record Operation(
     if (condition.ifMatch.isPresent()) {
       request = request.with("If-Match", condition.ifMatch.get());
     }
-    return options.addTo(condition.isAbsent ? request.with("If-None-Match", "*") : request);
+    if (condition.ifNoneMatch.isPresent()) {
+      request = request.with("If-None-Match", condition.ifNoneMatch.get());
+    }
+    return options.addTo(request);
   }
 }

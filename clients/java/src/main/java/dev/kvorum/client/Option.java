@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -21,7 +22,7 @@ public final class Option {
   /** As it is sent. */
   final String text;
 
-  /** A bound, a TTL in milliseconds, or a timeout in nanoseconds. */
+  /** A bound, a TTL in milliseconds, or a timeout or a wait in nanoseconds. */
   final long number;
 
   /** Only that of {@link #explain} has one. */
@@ -40,6 +41,7 @@ public final class Option {
     W("w"),
     EXPLAIN("explain"),
     TIMEOUT(""),
+    WAIT(""),
     IDEMPOTENCY_KEY(""),
     AT_LEAST_ONCE("");
 
@@ -143,6 +145,17 @@ public final class Option {
   }
 
   /**
+   * For a blocking call on one key. A get or a head waits until the key exists, or with {@link
+   * Condition#isNot} until it changes. A put with {@link Condition#absent} waits in line until the
+   * key is free. When the time is over, the call has the result that it would have without this
+   * option. The timeout comes on top. A put with an {@link #idempotencyKey} gets only one request,
+   * which waits for 50 s at most.
+   */
+  public static Option waitUpTo(Duration time) {
+    return new Option(Kind.WAIT, time.toString(), Math.max(0, TimeUnit.NANOSECONDS.convert(time)));
+  }
+
+  /**
    * For a write: all calls with this key within nine minutes are applied once, also those of other
    * processes. The client's own retries need none. A shard takes about 100 such writes a second.
    *
@@ -162,7 +175,7 @@ public final class Option {
   }
 
   /**
-   * For a call on one key: nodes say where its time went.
+   * For a call on one key or a range, and for a commit: nodes say where its time went.
    *
    * @param listener gets each request of the call when it has ended, on the thread that has sent
    *     it. Exceptions are logged

@@ -49,8 +49,7 @@ abstract sealed class QueuedCall permits AsyncCall, BlockingCall {
         begun.headers().isEmpty()
             && operation.sizeProblem().isEmpty()
             && operation.value().length <= JOINED_VALUE_BYTES_MAX
-            && operation.condition().fitsBulkLine()
-            && operation.options().fitsBulkLine();
+            && operation.fitsBulkLine();
   }
 
   /** Ends it by a request of its own. Nothing of it has been done so far. */

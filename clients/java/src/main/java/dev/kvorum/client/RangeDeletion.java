@@ -16,7 +16,8 @@ final class RangeDeletion {
   private record Part(long deleted, Optional<String> cursor) {}
 
   static long run(KeyspaceCalls calls, Range range, LongConsumer progress, Option... options) {
-    CallOptions checked = CallOptions.of("deleteAll", List.of(Option.Kind.TIMEOUT), options);
+    CallOptions checked =
+        CallOptions.of("deleteAll", List.of(Option.Kind.TIMEOUT, Option.Kind.EXPLAIN), options);
     long deleted = 0;
     for (Optional<Range> rest = Optional.of(range); rest.isPresent(); ) {
       Part part = deletePart(calls, rest.get(), checked, deleted);
@@ -30,7 +31,7 @@ final class RangeDeletion {
   /** A lost request is not repeated: the repeat would delete keys that were written meanwhile. */
   private static Part deletePart(
       KeyspaceCalls calls, Range range, CallOptions options, long deletedBefore) {
-    Request request = Request.of("DELETE", range.target(calls.keyspace()));
+    Request request = options.addTo(Request.of("DELETE", range.target(calls.keyspace())));
     try {
       return calls.fetch(
           calls.begin("deleteAll", true, options).with(RateLimitWait.ENDLESS.limitedBy(options)),

@@ -18,6 +18,7 @@ import java.util.OptionalLong;
  * @param clusterKeepsTtls whether the node has told such a read that all nodes take {@code
  *     ttl=keep}
  * @param problem empty for a success
+ * @param announcedBytes the size of the value, in the answer to a HEAD
  */
 record Reply(
     int status,
@@ -27,10 +28,23 @@ record Reply(
     Optional<String> deadline,
     boolean clusterKeepsTtls,
     Optional<Duration> staleness,
-    Optional<Failure.Answered> problem) {
+    Optional<Failure.Answered> problem,
+    OptionalLong announcedBytes) {
+  private static final int OK = 200;
   private static final int CREATED = 201;
+  private static final int NOT_MODIFIED = 304;
 
   static Reply read(Response response) throws IOException {
+    return read(response, OptionalLong.empty());
+  }
+
+  static Reply readHead(Response response) throws IOException {
+    Optional<String> length =
+        response.header("Content-Length").filter(text -> text.matches("[0-9]{1,18}"));
+    return read(response, length.stream().mapToLong(Long::parseLong).findFirst());
+  }
+
+  private static Reply read(Response response, OptionalLong announcedBytes) throws IOException {
     try {
       return new Reply(
           response.status(),
@@ -40,7 +54,8 @@ record Reply(
           response.header("Kvorum-Deadline"),
           response.header("Kvorum-Keeps-Ttl").isPresent(),
           staleness(response),
-          Optional.empty());
+          Optional.empty(),
+          announcedBytes);
     } catch (NumberFormatException unreadable) {
       throw new IOException(response.endpoint() + ": a header is unreadable", unreadable);
     }
@@ -55,7 +70,8 @@ record Reply(
         Optional.empty(),
         false,
         Optional.empty(),
-        Optional.of(problem));
+        Optional.of(problem),
+        OptionalLong.empty());
   }
 
   static Optional<Version> version(Optional<String> text) {
@@ -77,6 +93,38 @@ record Reply(
     return isSuccess()
         ? Optional.of(new Entry(key, value, newVersion(), ttl, staleness))
         : Optional.empty();
+  }
+
+  /** As {@link #entry}, without the value. */
+  Optional<ListItem.Key> item(byte[] key) {
+    return isSuccess()
+        ? Optional.of(new ListItem.Key(key, announcedBytes.orElse(value.length), newVersion(), ttl))
+        : Optional.empty();
+  }
+
+  /**
+   * @param found the {@link #entry} or {@link #item} of this reply
+   */
+  <T> ReadResult<T> readResult(Optional<T> found) {
+    if (isMissing()) {
+      return new ReadResult.Missing<>();
+    }
+    return found.isPresent() && !isNotModified()
+        ? new ReadResult.Found<>(found.get())
+        : new ReadResult.ConditionFailed<>(version.orElse(Version.UNKNOWN));
+  }
+
+  boolean isMissing() {
+    return problem.isPresent() && problem.get().detail().isMissingKey();
+  }
+
+  boolean isNotModified() {
+    return status == NOT_MODIFIED;
+  }
+
+  /** Whether the answer to a HEAD says all that the caller needs. */
+  boolean isCompleteHead() {
+    return isNotModified() || (status == OK && announcedBytes.isPresent());
   }
 
   /** False for a missing key, and for a failed condition. Throws for a failed add. */

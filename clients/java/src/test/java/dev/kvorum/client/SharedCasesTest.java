@@ -19,7 +19,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Runs {@code clients/cases.json}, as the clients for Go and Python do. */
+/** Runs {@code clients/cases.json}, as the other clients do. */
 class SharedCasesTest {
   private final JsonNode table;
 

@@ -34,6 +34,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -68,6 +69,13 @@ class JavaClientProcessTest {
     administer("keyspaces create carts --mode leaderless");
     administer("users add app --grant default::read,write --grant carts::read,write");
     token = Files.writeString(folder.resolve("token"), administer("tokens create app"));
+  }
+
+  @Nested
+  class Reads extends ClientReads {
+    Reads() {
+      super(client());
+    }
   }
 
   @Test

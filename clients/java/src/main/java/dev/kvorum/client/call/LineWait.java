@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the put that takes a lock wait in the line of its key. Only the first attempt waits. A
- * repeat just learns whether that one has taken the lock. Thread-safe.
+ * Lets a put wait in the line of its key, or a read for a change. Only the first attempt waits. A
+ * repeat just learns whether that one has taken the key. Thread-safe.
  */
 public final class LineWait {
   private static final long MILLI = TimeUnit.MILLISECONDS.toNanos(1);
@@ -65,9 +65,10 @@ public final class LineWait {
   }
 
   Request addTo(Request request, long waitNanos) {
-    return request
-        .withParameter("wait=" + millis(waitNanos))
-        .withParameter("waited=" + millis(System.nanoTime() - sinceNanos));
+    Request waits = request.withParameter("wait=" + millis(waitNanos));
+    return request.method().equals("PUT")
+        ? waits.withParameter("waited=" + millis(System.nanoTime() - sinceNanos))
+        : waits;
   }
 
   private static String millis(long nanos) {

@@ -20,6 +20,13 @@ public record ExpectedAnswer(Kind kind, List<String> members) {
 
   enum Kind {
     VALUE,
+    /** A value, or the answer that it has not changed. */
+    CHANGED_VALUE,
+    /**
+     * The head of a value, or of a final refusal. Without a body, the sender of a refusal is
+     * unknown.
+     */
+    HEAD,
     KEY_WRITTEN,
     KEY_DELETED,
     /** The new number, after an add. */
@@ -56,7 +63,8 @@ public record ExpectedAnswer(Kind kind, List<String> members) {
       return of(hasParameter(request, "atomic=true") ? Kind.ATOMIC_RESULTS : Kind.JSON_LINES);
     }
     return switch (request.method()) {
-      case "GET" -> VALUE;
+      case "GET" -> request.headers().containsKey("If-None-Match") ? of(Kind.CHANGED_VALUE) : VALUE;
+      case "HEAD" -> of(Kind.HEAD);
       case "DELETE" -> of(Kind.KEY_DELETED);
       default -> hasParameter(request, "add=") ? of(Kind.NUMBER) : KEY_WRITTEN;
     };
@@ -85,6 +93,9 @@ public record ExpectedAnswer(Kind kind, List<String> members) {
     }
     return switch (kind) {
       case VALUE -> status == 200 && isAboutKey(head) && hasTypeOfValue(head);
+      case CHANGED_VALUE -> status == 304 ? isAboutKey(head) : VALUE.matches(head, body);
+      case HEAD ->
+          (status / 100 == 4 && status != 429) || of(Kind.CHANGED_VALUE).matches(head, body);
       // Not by its type: Apache httpd guesses one from a key such as index.html.
       case KEY_WRITTEN -> (status == 200 || status == 201) && body.length == 0 && isAboutKey(head);
       case KEY_DELETED -> status == 204 && isAboutKey(head);

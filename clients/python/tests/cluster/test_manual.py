@@ -43,6 +43,16 @@ def test_conditions(shop):
     assert shop.get("color").text == "reddish"
 
 
+def test_sessions_and_rate_limits(shop, capsys):
+    shop.batch([kvorum.Put("sessions/7", "ada", ttl=60), kvorum.Put("calls/ada", "100")])
+    if session := shop.get_and_touch("sessions/7", ttl=1800):
+        try:
+            shop.add(f"calls/{session.text}", max=100, ttl_if_none=60)
+        except kvorum.OutOfRangeError:
+            print("more than 100 calls in this minute")
+    assert capsys.readouterr().out == "more than 100 calls in this minute\n"
+
+
 def test_atomic(shop, capsys):
     try:
         shop.atomic([kvorum.Add("seats", -1, min=0), kvorum.Put("tickets/ada", "row 7", if_absent=True)])

@@ -34,6 +34,8 @@ func TestASessionIsReadAndRenewed(t *testing.T) {
 	equal(t, must(shop.GetAndTouch(ctx, key, time.Hour)), kvorum.Entry{Key: key, Value: []byte("ada"), ETag: etag, TTL: time.Hour})
 	isAnHour(t, must(shop.Get(ctx, key)).TTL)
 	equal(t, must(shop.GetAndTouch(ctx, key, kvorum.NoTTL)), must(shop.Get(ctx, key)))
+	must(shop.Put(ctx, key, make([]byte, 1<<20)))
+	isAnHour(t, must(shop.GetAndTouch(ctx, key, time.Hour)).TTL)
 }
 
 func TestAnAtomicBatchWithAnIdempotencyKeyIsAppliedOnce(t *testing.T) {

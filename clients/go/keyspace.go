@@ -46,6 +46,11 @@ func (k *Keyspace) GetAndTouch(ctx context.Context, key string, ttl time.Duratio
 	if errors.Is(err, ErrConditionFailed) { // a touch fails its batch in this way if the key is missing
 		endpoint := lastAttempt(err).Endpoint
 		return Entry{}, &Error{Endpoint: endpoint, Status: http.StatusNotFound, Type: "key-not-found", Detail: "there is no such key", Key: key}
+	} else if isTooLarge(err) && !errors.Is(err, ErrOutcomeUnknown) { // the value counts twice against the limit of an atomic batch
+		if err := k.Touch(ctx, key, ttl); err != nil {
+			return Entry{}, err
+		}
+		return k.Get(ctx, key)
 	} else if err != nil {
 		return Entry{}, err
 	} else if results[0].Err != nil { // a repeat has found the key gone

@@ -8,7 +8,7 @@ from urllib.parse import quote
 
 from ._batch import send_atomic, send_batch
 from ._config import Config, Seconds, to_seconds
-from ._errors import ConditionFailedError
+from ._errors import ConditionFailedError, NotDoneError
 from ._event_loops import running_event_loop
 from ._failure import Failure, refusal
 from ._key_calls import KeyCalls
@@ -118,6 +118,10 @@ class AsyncKeyspace:
             entry, _ = await self._atomic([Get(key), Touch(key, ttl)])
         except ConditionFailedError:  # a touch fails its batch in this way if the key is missing
             return None
+        except NotDoneError as error:
+            if error.type != "body-too-large":  # the value counts twice against the limit of an atomic batch
+                raise
+            return await self.get(key) if await self.touch(key, ttl) else None
         return entry and replace(entry, ttl=None if ttl == math.inf else to_seconds(ttl))
 
     async def put(

@@ -215,6 +215,8 @@ def test_a_session_is_read_and_renewed(shop, key):
     assert shop.get_and_touch(key, 3600) == kvorum.Entry(key, b"ada", etag, 3600)
     assert 3000 < shop.get(key).ttl <= 3600
     assert shop.get_and_touch(key, math.inf) == shop.get(key) == kvorum.Entry(key, b"ada", etag)
+    shop.put(key, bytes(1 << 20))
+    assert 3000 < shop.get_and_touch(key, 3600).ttl <= 3600
 
 
 def test_an_atomic_batch_with_an_idempotency_key_is_applied_once(shop, key):

@@ -120,7 +120,15 @@ public final class Keyspace {
 
   /** As {@link #getAndTouch(String, Duration, Option...)}. */
   public Optional<Entry> getAndTouch(byte[] key, Duration ttl, Option... options) {
-    return AtomicCall.getAndTouch(dispatcher, key, ttl, options);
+    try {
+      return AtomicCall.getAndTouch(dispatcher, key, ttl, options);
+    } catch (NotDoneException refused) {
+      if (!refused.problem().map(Problem::type).equals(Optional.of("body-too-large"))) {
+        throw refused;
+      }
+      // The value counts twice against the limit of an atomic batch.
+      return touch(key, ttl, options) ? get(key, options) : Optional.empty();
+    }
   }
 
   /**

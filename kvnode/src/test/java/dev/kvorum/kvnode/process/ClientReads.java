@@ -55,6 +55,8 @@ abstract class ClientReads {
         List.of("ada", version, Optional.of(HOUR)),
         List.of(session.text(), session.version(), session.ttl()));
     assertTrue(keys.get(key).flatMap(Entry::ttl).orElseThrow().toMinutes() > 50);
+    keys.put(key, new byte[1 << 20]);
+    assertTrue(keys.getAndTouch(key, HOUR).flatMap(Entry::ttl).orElseThrow().toMinutes() > 50);
   }
 
   @Test

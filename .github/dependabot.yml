@@ -73,6 +73,9 @@ updates:
 
   - package-ecosystem: npm
     directories:
+      - /bench/typescript
+      - /clients/typescript
+      - /examples/web
       - /kvnode/http/src/test/js
       - /kvnode/src/test/js
     schedule:
@@ -96,9 +99,11 @@ updates:
       actions:
         patterns: ["*"]
 
-  # Only the Python example is listed. Kvorum's own Dockerfiles name their base image in an ARG, which Dependabot doesn't update. They and
+  # Only two examples are listed. Kvorum's own Dockerfiles name their base image in an ARG, which Dependabot doesn't update. They and
   # the Java example stay on Java 25, and get security updates without a change of the tag: see docs/internals/releasing.md.
   - package-ecosystem: docker
-    directory: /examples/search
+    directories:
+      - /examples/search
+      - /examples/web
     schedule:
       interval: monthly

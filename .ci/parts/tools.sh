@@ -6,10 +6,9 @@
 missing_for() {
   case $1 in
     verify | long-unit) has promtool || has apt-get || echo 'promtool, or apt-get to fetch it' ;;
-    lint | other-clients) has go npm && has_python || echo 'Go, Node.js and Python with venv' ;;
-    clients) has go && has_python || echo 'Go, and Python with venv' ;;
-    neighbours) has go gcc && has_python || echo 'Go, gcc, and Python with venv' ;;
-    cluster-clients) has go gcc && has_python && can_build_uwsgi || echo 'Go, gcc, Python with venv, and python3.14 with venv and its headers' ;;
+    lint | clients | other-clients) has go npm && has_python || echo 'Go, Node.js and Python with venv' ;;
+    neighbours) has go gcc npm && has_python || echo 'Go, gcc, Node.js, and Python with venv' ;;
+    cluster-clients) has go gcc npm && has_python && can_build_uwsgi || echo 'Go, gcc, Node.js, Python with venv, and python3.14 with venv and its headers' ;;
     java-17) [ -n "$(java_17)" ] || echo 'a Java 17 in /usr/lib/jvm or JAVA_HOME_17_X64' ;;
     backup-drill | process-backups) has minio || has micromamba || echo 'minio, or micromamba to fetch it' ;;
     long-storage | process-faults | process-damage | process-dates | process-files) has gcc || echo 'gcc' ;;

@@ -1,7 +1,7 @@
 # Measures several loads in turns by the client in ../kvload: sourced after cluster.sh, never run.
 #
 # A load goes to a system, which is a keyspace unless a script defines address and pids_of anew. The system java is reached by the Java
-# client (java.sh), and the system python by ../python/load.py.
+# client (java.sh), the system python by ../python/load.py, and typescript and etcd3 by ../typescript/load.ts.
 
 rounds=${ROUNDS:-5}
 seconds=${SECONDS_EACH:-5}
@@ -18,6 +18,13 @@ install_python_client() {
   run python3 -m venv "$dir/venv" || fail 'Python could not make a virtual environment'
   run "$dir/venv/bin/pip" install --quiet "$here/../../clients/python" "$(grep '^httpx==' "$here/../../clients/python/requirements-dev.txt")" ||
     fail 'the Python client could not be installed'
+}
+
+install_typescript_client() {
+  need npm nodejs
+  cp -R "$here/../typescript" "$dir"
+  run "$here/../../.ci/client-packages" --typescript "$dir" || fail 'the TypeScript client could not be built'
+  run npm install --prefix "$dir/typescript" --ignore-scripts --silent "$dir"/kvorum-typescript-*.tgz || fail 'etcd3 could not be installed'
 }
 
 # etcd_member N LISTEN_URL CLIENT_URL PEER_URL...: sets member_command for member N of those with these peer URLs.
@@ -68,6 +75,7 @@ measure() {
   local name=$1 client=(run "$dir/kvload" -pids)
   [ "$2" != java ] || client=(java_round)
   [ "$2" != python ] || client=(run "$dir/venv/bin/python" "$here/../python/load.py" -pids)
+  [[ $2 != typescript && $2 != etcd3 ]] || client=(run node "$dir/typescript/load.ts" -pids)
   "${client[@]}" "$(pids_of "$2")" -warmup 0s -duration "${seconds}s" "${@:3}" "$(address "$2")" \
     >"$dir/$name.round" 2>"$dir/bench.log" || {
     jq -r '"\(.errors) requests failed: \(.lastError // "see above")"' "$dir/$name.round" >>"$dir/bench.log"

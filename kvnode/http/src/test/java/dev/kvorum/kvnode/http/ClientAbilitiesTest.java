@@ -28,7 +28,8 @@ class ClientAbilitiesTest {
       List.of(
           entry("java", "clients/java/src/test/resources/public-api.txt"),
           entry("go", "clients/go/testdata/public-api.txt"),
-          entry("python", "clients/python/tests/public-api.txt"));
+          entry("python", "clients/python/tests/public-api.txt"),
+          entry("typescript", "clients/typescript/test/public-api.txt"));
 
   private static final String DOCUMENT =
       "kvnode/http/src/main/resources/dev/kvorum/kvnode/http/openapi.json";

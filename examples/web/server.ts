@@ -2,7 +2,7 @@
 
 import { randomUUID } from "node:crypto";
 import type { AddressInfo } from "node:net";
-import { setInterval } from "node:timers/promises";
+import { setInterval, setTimeout } from "node:timers/promises";
 import express from "express";
 import session from "express-session";
 import { Kvorum, KvorumError } from "kvorum";
@@ -47,6 +47,7 @@ async function runJob(): Promise<never> {
       }
     } catch (error) {
       console.error("the job waits for its lock again:", error);
+      await setTimeout(1000);
     }
   }
 }

@@ -1,5 +1,5 @@
 import { PART_BYTES_MAX, PART_LINES_MAX } from "./batch-size.ts";
-import { Call, type Target } from "./call.ts";
+import { Call, type Plan, type Target } from "./call.ts";
 import type { Entry } from "./entry.ts";
 import { type Ending, errorOf, hasCode, KvorumError } from "./errors.ts";
 import { Failure } from "./failure.ts";
@@ -31,8 +31,11 @@ export async function sendBatch(
   operations: Iterable<Operation>,
   options: CallOptions,
 ): Promise<(Entry | undefined)[]> {
-  const prepared = Array.from(operations, lineOrError);
+  const prepared = listOf(operations).map(lineOrError);
   const lines = prepared.filter((each) => each instanceof Line);
+  if (lines.some(({ operation }) => operation.op === "check") && lines.some(({ operation }) => operation.isWrite)) {
+    throw new KvorumError("rejected", "the writes of a batch don't depend on its checks: use atomic");
+  }
   const keys = new Set<string>();
   for (const { operation } of lines) {
     if (keys.has(operation.keyId)) throw invalid(operation.key, "the batch has this key twice");
@@ -74,7 +77,7 @@ function* partsOf(lines: readonly Line[]): Generator<Line[]> {
   let [part, size]: [Line[], number] = [[], 0];
   for (const line of lines) {
     part.push(line);
-    size += line.operation.key.length + (line.operation.value?.length ?? 0);
+    size += line.operation.length;
     if (part.length < PART_LINES_MAX && size < PART_BYTES_MAX) continue;
     yield part;
     [part, size] = [[], 0];
@@ -103,8 +106,19 @@ async function sendPart(target: Target, lines: readonly Line[], options: CallOpt
 
 export function idempotencyHeader(key: string | undefined): Headers {
   if (key === undefined) return {};
-  if (/^[!-~](?:[ -~]{0,62}[!-~])?$/.test(key)) return { "idempotency-key": key };
+  if (typeof key === "string" && /^[!-~](?:[ -~]{0,62}[!-~])?$/.test(key)) return { "idempotency-key": key };
   throw new KvorumError("rejected", "an idempotency key must have 1 to 64 printable ASCII characters");
+}
+
+export function kindOf(operations: readonly ValidOperation[], { idempotencyKey }: AtomicOptions): Plan["kind"] {
+  if (!operations.some(({ isWrite }) => isWrite)) return "read";
+  return idempotencyKey === undefined ? "write" : "idempotent write";
+}
+
+/** `Array.from` would take any other object for an empty list. */
+export function listOf(operations: Iterable<Operation>): Operation[] {
+  if (Symbol.iterator in Object(operations)) return [...operations];
+  throw new KvorumError("rejected", "the operations must be an array, or another synchronous iterable");
 }
 
 export async function sendAtomic(
@@ -123,8 +137,7 @@ export async function sendAtomic(
     const abortedBy = failures.find((failure) => !failure.isAnyOf("not-done", "key-not-found"));
     return abortedBy ? { outcomes, abortedBy } : answer.foreign;
   });
-  const writes = options.idempotencyKey === undefined ? "write" : "idempotent write";
-  const kind = operations.some((operation) => operation.isWrite) ? writes : "read";
+  const kind = kindOf(operations, options);
   const { outcomes, abortedBy } = await new Call(target, { ...options, kind }).succeed({
     ...request,
     query: ["atomic=true"],

@@ -1,6 +1,7 @@
+import type { Answer } from "./answer.ts";
 import { checkedMs, type Cluster } from "./cluster.ts";
 import type { Endpoint, RetryAfters } from "./endpoints.ts";
-import { type Ending, errorOf, type Stop, unknownAfter } from "./errors.ts";
+import { type Ending, errorOf, type Stop, unknownAfter, warn } from "./errors.ts";
 import type { Limits, Request } from "./exchange.ts";
 import { Failure } from "./failure.ts";
 import { type CallOptions, millis } from "./options.ts";
@@ -23,8 +24,8 @@ export interface Target {
 }
 
 export interface Plan extends CallOptions {
-  /** A write gets a writer, so that it can be repeated. An idempotent write needs none, and a single one takes none. */
-  kind: "read" | "write" | "idempotent write" | "single write";
+  /** A plain write gets a writer, so that it can be repeated. An idempotent write needs no writer for that. */
+  kind: "read" | "write" | "idempotent write" | "unrepeatable write";
   key?: string | Buffer;
   deadline?: number;
   /** For the first attempt. */
@@ -37,11 +38,11 @@ export interface Plan extends CallOptions {
   retryAfters?: RetryAfters;
 }
 
-/** Lets a request wait for its key. Only the first attempt waits. A repeat just learns what has become of that one. */
+/** Lets a request wait for its key. Only the first attempt waits. Later attempts only ask for the first one's outcome. */
 export interface KeyWait {
   ms: number;
   /** When a put has begun to wait, which keeps its place in the line from one call to the next. */
-  since?: number;
+  since?: number | undefined;
   /** Ends only the first attempt. The node then takes the request out of the line. */
   signal?: AbortSignal | undefined;
 }
@@ -152,7 +153,7 @@ export class Call {
     return this.#plan.kind === "read" || this.#plan.kind === "idempotent write" || this.#writerTag !== undefined;
   }
 
-  /** Each attempt begins at the end of the locked key's queue, so further attempts are long. */
+  /** Gives further attempts all the remaining time, because each new attempt loses its place in the locked key's queue. */
   noteLockedKeys(): void {
     this.#isKeyLocked = true;
   }
@@ -172,10 +173,7 @@ export class Call {
     this.#token = this.#cluster.token.get();
     this.#sinceAttemptMs = stopwatch();
 
-    const onAnswer: Request<T>["onAnswer"] = explain
-      ? // An error of the application's function must not hide the outcome of a write.
-        (answer) => queueMicrotask(() => explain(answer.header("server-timing") ?? ""))
-      : request.onAnswer;
+    const onAnswer = explain ? (answer: Answer) => report(explain, answer) : request.onAnswer;
     const outcome = await this.#cluster.exchange(endpoint, { ...request, query, onAnswer }, limits, this.#token);
     if (wait && isFirst) this.#deadline += Math.min(this.#sinceAttemptMs(), wait.ms);
     const failure = outcome instanceof Failure ? outcome : undefined;
@@ -245,4 +243,11 @@ export class Call {
     this.#place?.release();
     this.#place = undefined;
   }
+}
+
+/** An error of the application's function must not hide the outcome of a write. */
+function report(explain: (serverTiming: string) => void, answer: Answer): void {
+  Promise.try(explain, answer.header("server-timing") ?? "").catch((error: unknown) => {
+    warn(`the function for explain has failed: ${String(error)}`);
+  });
 }

@@ -1,5 +1,5 @@
 import { Cluster } from "./cluster.ts";
-import { type Config, configFromEnv } from "./config.ts";
+import { completed, type Config } from "./config.ts";
 import { KvorumError } from "./errors.ts";
 import { Keyspace } from "./keyspace.ts";
 
@@ -14,9 +14,9 @@ export class Kvorum implements AsyncDisposable {
   /** They keep what they have learned about their shards. */
   readonly #keyspaces = new Map<string, Keyspace>();
 
-  /** Checks the configuration and reads its files. The first call connects. */
-  constructor(config: Config = configFromEnv()) {
-    this.#cluster = new Cluster(config);
+  /** Without `endpoints`, the environment has all settings that are not given. The first call connects. */
+  constructor(config: Config = {}) {
+    this.#cluster = new Cluster(completed(config));
   }
 
   /** Sends no request. */

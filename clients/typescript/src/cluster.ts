@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
 import https from "node:https";
 import { BatchSize } from "./batch-size.ts";
-import { type Config, CONFIG_NAMES } from "./config.ts";
+import type { Config } from "./config.ts";
 import { Connections } from "./connections.ts";
 import { Credential, parseToken } from "./credentials.ts";
 import { type Endpoint, Endpoints } from "./endpoints.ts";
-import { checkNames, KvorumError, type Stop } from "./errors.ts";
+import { KvorumError, type Stop } from "./errors.ts";
 import { Exchange, type Limits, type Request } from "./exchange.ts";
 import type { Failure } from "./failure.ts";
 import { commonHeaders, type Headers } from "./headers.ts";
@@ -13,7 +13,7 @@ import { Semaphore } from "./time.ts";
 
 const TIMEOUT_MS_MAX = 24 * 60 * 60 * 1000;
 
-/** Numbers the writes of one call after the other. A shard recognises a repeat by the writer and its number. */
+/** Serves one call at a time, and gives each call the next number. A shard recognises a repeat by both. */
 export interface Writer {
   readonly id: string;
   number: number;
@@ -48,7 +48,6 @@ export class Cluster {
   readonly #unfinished = new Set<Promise<unknown>>();
 
   constructor(config: Config) {
-    checkNames(config, CONFIG_NAMES, "the configuration");
     const { maxCalls = 64, timeoutMs = 10_000, joinCalls = true } = config;
     if (!Number.isInteger(maxCalls) || maxCalls < 1) throw new KvorumError("rejected", "maxCalls must be at least 1");
     // Without TLS the token would travel in the clear, although the application has named a CA.
@@ -73,7 +72,7 @@ export class Cluster {
 
   /** Makes the next request to an endpoint prefer another address than this one. */
   leave(endpoint: Endpoint, address: string | undefined): void {
-    this.#connectionsTo(endpoint).leave(address);
+    this.#connectionsTo(endpoint).leave(address, Infinity);
   }
 
   #connectionsTo(endpoint: Endpoint): Connections {
@@ -110,6 +109,6 @@ export class Cluster {
   async close(): Promise<void> {
     this.#closing.abort();
     await Promise.allSettled(this.#unfinished);
-    if (!this.#config.agent) this.#connections.forEach((each) => each.closeIdle());
+    this.#connections.forEach((each) => each.closeIdle());
   }
 }

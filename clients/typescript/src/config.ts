@@ -1,6 +1,7 @@
 import type { Agent } from "node:http";
+import { checkNames } from "./errors.ts";
 
-/** Says where a cluster is and how to sign in. The empty configuration reaches `kv local`. */
+/** Says where a cluster is and how to sign in.  */
 export interface Config {
   /** The URLs of nodes or load balancers. One without a scheme speaks TLS if a CA, `tlsName` or an `https.Agent` is set. */
   endpoints?: readonly string[] | undefined;
@@ -28,8 +29,9 @@ export interface Config {
   agent?: Agent | undefined;
 }
 
-export const CONFIG_NAMES =
-  "endpoints token tokenFile ca caFile tlsName timeoutMs maxCalls joinCalls headers agent".split(" ");
+const CONFIG_NAMES = "endpoints token tokenFile ca caFile tlsName timeoutMs maxCalls joinCalls headers agent".split(
+  " ",
+);
 
 /** Reads the variables that `kv` reads. The Secret of a KVUser has all that a pod needs of them. */
 export function configFromEnv(): Config {
@@ -43,4 +45,14 @@ export function configFromEnv(): Config {
     caFile: get("CA"),
     tlsName: get("TLS_NAME"),
   };
+}
+
+/** The credentials of the environment go only to the cluster of the environment. */
+export function completed(config: Config): Config {
+  checkNames(config, CONFIG_NAMES, "the configuration");
+  if (config.endpoints) return config;
+  const usual = configFromEnv();
+  if (config.token) usual.tokenFile = undefined;
+  if (config.ca) usual.caFile = undefined;
+  return { ...usual, ...config, endpoints: usual.endpoints };
 }

@@ -18,6 +18,7 @@ export class Connections {
   readonly #options: https.RequestOptions & { autoSelectFamily: true };
   readonly #ca: Credential | undefined;
   readonly #basePath: string;
+  readonly #freedAt = new WeakMap<object, number>();
   /** When each address of the endpoint's name has last failed. */
   readonly #failedAt = new Map<string, number>();
 
@@ -31,6 +32,7 @@ export class Connections {
       : {};
     this.#protocol = isSecure ? https : http;
     this.#agent = agent ?? new this.#protocol.Agent({ keepAlive: true, timeout: IDLE_MS_MAX, ...identity });
+    if (!agent) this.#agent.on("free", (socket: object) => this.#freedAt.set(socket, now()));
     this.#ca = isSecure ? new Credential("the CA", caFile, ca, parseCertificates) : undefined;
     this.#basePath = url.pathname.replace(/\/+$/, "");
     const host = url.hostname.replace(/^\[|\]$/g, "");
@@ -43,14 +45,20 @@ export class Connections {
     return this.#protocol.request(options);
   }
 
-  /** Lets the next request find another node behind the same name or Service. */
-  leave(address: string | undefined): void {
+  /**
+   * Lets the next request find another node behind the same name or Service. The connections that have had an answer
+   * since the failed request began lead to other nodes, and stay.
+   */
+  leave(address: string | undefined, since: number): void {
     if (address) this.#failedAt.set(address, now());
-    this.closeIdle();
+    this.closeIdle(since);
   }
 
-  closeIdle(): void {
-    for (const socket of Object.values(this.#agent.freeSockets).flat()) socket?.destroy();
+  /** Leaves the application's own agent alone, which may serve other requests too. */
+  closeIdle(idleSince = Infinity): void {
+    for (const socket of Object.values(this.#agent.freeSockets).flat()) {
+      if (socket && (this.#freedAt.get(socket) ?? Infinity) < idleSince) socket.destroy();
+    }
   }
 
   /** Puts failed addresses last. The kernel of a frozen node accepts connections, so Node.js would return to it. */

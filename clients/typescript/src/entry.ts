@@ -25,7 +25,7 @@ export class Entry {
 
   /** Throws if the key is not UTF-8. */
   get key(): string {
-    return textOf(this.#key, "keyBytes");
+    return textOf(this.#key, "a key is not UTF-8: use keyBytes");
   }
 
   get keyBytes(): Buffer {
@@ -34,7 +34,7 @@ export class Entry {
 
   /** The value as text. Throws if it is not UTF-8. */
   get text(): string {
-    return textOf(this.#wholeValue, "bytes");
+    return textOf(this.#wholeValue, "a value is not UTF-8: use bytes");
   }
 
   get bytes(): Buffer {
@@ -70,13 +70,18 @@ export class Entry {
   }
 }
 
+export function requiredETag({ etag }: Entry): bigint {
+  if (etag === 0n) throw new KvorumError("rejected", "the answer has no ETag: a proxy must keep that header");
+  return etag;
+}
+
 export const bytesOf = (data: string | Buffer): Buffer => (typeof data === "string" ? Buffer.from(data) : data);
 
 const readable = <T>(data: T): T | string => (Buffer.isBuffer(data) && isUtf8(data) ? data.toString() : data);
 
 /** A replacement character would turn a key into another one. */
-export function textOf(data: string | Buffer, alternative: string): string {
+export function textOf(data: string | Buffer, complaint: string): string {
   const text = readable(data);
-  if (typeof text !== "string") throw new KvorumError("rejected", `${inspect(data)} is not UTF-8: use ${alternative}`);
+  if (typeof text !== "string") throw new KvorumError("rejected", complaint);
   return text;
 }

@@ -88,7 +88,11 @@ export const hasCode = (error: unknown, code: ErrorCode): error is KvorumError =
 
 /** Refuses a misspelled option. With `ttl` for `ttlMs`, a key would otherwise stay for ever. */
 export function checkNames(options: object, known: readonly string[], what: string): void {
-  if (typeof options !== "object") throw new KvorumError("rejected", `the options of ${what} must be an object`);
+  if (typeof options !== "object" || !options)
+    throw new KvorumError("rejected", `the options of ${what} must be an object`);
+  if ("signal" in options && options.signal !== undefined && !(options.signal instanceof AbortSignal)) {
+    throw new KvorumError("rejected", `the signal of ${what} must be an AbortSignal`);
+  }
   for (const name in options) {
     if (!known.includes(name))
       throw new KvorumError("rejected", `${what} takes no "${name}", only ${known.join(", ")}`);

@@ -43,6 +43,7 @@ export class Exchange<T> {
   readonly #connections: Connections;
   readonly #request: Request<T>;
   readonly #limits: Limits;
+  #began = 0;
   #isSent = false;
   /** The client or its caller has stopped waiting. */
   #wasGivenUp = false;
@@ -60,16 +61,21 @@ export class Exchange<T> {
     const { deadline, connectMs, waitsForKey, signal } = this.#limits;
     const target = `${path}?${query.join("&")}`;
     const outgoing = this.#connections.request(method, target, { ...commonHeaders, ...headers }, Math.ceil(connectMs));
-    const began = now();
+    const began = (this.#began = now());
+    // A request that still waits for a socket of its agent would report no error of `destroy`.
+    const end = (why: string): void => {
+      outgoing.emit("error", new Error(why));
+      outgoing.destroy();
+    };
     const giveUp = (why: string): void => {
       this.#wasGivenUp = true;
-      if (!waitsForKey && now() - began >= SILENT_AFTER_MS) this.#connections.leave(this.#address);
-      outgoing.destroy(new Error(why));
+      if (!waitsForKey && now() - began >= SILENT_AFTER_MS) this.#connections.leave(this.#address, this.#began);
+      end(why);
     };
     const timer = setTimeout(giveUp, Math.max(Math.ceil(deadline - began), 1), "it is too slow");
     const stopListening = onAbort(signal, () => giveUp("the client has stopped waiting"));
-    // A node that lets the whole time of a wait pass is to blame, although no wait counts as its silence.
-    outgoing.on("timeout", () => (waitsForKey ? outgoing.destroy(new Error("it is silent")) : giveUp("it is silent")));
+    // A node must answer when the time of a wait is over. So this silence is a failure of the node, and no limit of the caller.
+    outgoing.on("timeout", () => (waitsForKey ? end("it is silent") : giveUp("it is silent")));
     if (!waitsForKey) this.#endpoint.beginAttempt();
     try {
       const answer = await this.#receive(outgoing.end(body));
@@ -135,6 +141,6 @@ export class Exchange<T> {
     if (hadLittleTime && failure.isAnyOf("outcome-unknown", "no-leader", "no-quorum", "in-transaction")) return;
     const askedMs = failure.status === 0 ? Infinity : Math.max(failure.retryAfterMs, AVOID_REFUSING_MS);
     this.#endpoint.avoid(Math.min(askedMs, AVOID_SILENT_MS));
-    if (failure.isOutage) this.#connections.leave(this.#address);
+    if (failure.isOutage) this.#connections.leave(this.#address, this.#began);
   }
 }

@@ -68,7 +68,8 @@ export class KvorumStore extends session.Store {
     keep: (key: string, ttlMs: number | "none") => Promise<unknown>,
   ): void {
     answer(callback, async () => {
-      const ttlMs = cookie.expires ? new Date(cookie.expires).getTime() - Date.now() : this.#ttlMs;
+      // A touch renews only the TTL, so the `expires` of a stored cookie may be long past.
+      const ttlMs = cookie.originalMaxAge ?? this.#ttlMs;
       await (ttlMs > 0 ? keep(this.#prefix + id, nearestTtl(ttlMs)) : this.#keyspace.delete(this.#prefix + id));
     });
   }

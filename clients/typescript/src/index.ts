@@ -26,6 +26,7 @@ export {
   type DeleteRangeOptions,
   Folder,
   type FolderCount,
+  type FolderOptions,
   type Range,
   type ScanOptions,
 } from "./ranges.ts";

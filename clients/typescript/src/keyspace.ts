@@ -1,5 +1,5 @@
-import { sendAtomic, sendBatch } from "./batch.ts";
-import { head, waitForChange } from "./reads.ts";
+import { listOf, sendAtomic, sendBatch } from "./batch.ts";
+
 import type { Cluster } from "./cluster.ts";
 import { type Data, Entry } from "./entry.ts";
 import { checkNames, errorOf, hasCode, KvorumError } from "./errors.ts";
@@ -21,7 +21,7 @@ import {
 } from "./options.ts";
 import { entryOrMissing } from "./part.ts";
 import * as ranges from "./ranges.ts";
-import { RoutedTarget, sendSingle } from "./single.ts";
+import { RoutedTarget, sendHead, sendSingle } from "./single.ts";
 import { transact, type Transaction, type TransactOptions } from "./transaction.ts";
 import { Turns } from "./turns.ts";
 import { Watch, type WatchOptions } from "./watch.ts";
@@ -29,7 +29,7 @@ import { Watch, type WatchOptions } from "./watch.ts";
 const ATOMIC_OPTIONS = [...CALL_OPTIONS, "idempotencyKey"];
 const WRITE_OPTIONS = [...ATOMIC_OPTIONS, "replicas"];
 const OPTIONS = {
-  get: [...READ_OPTIONS, "ifMatch", "ifChanged"],
+  get: [...READ_OPTIONS, "ifMatch", "ifChanged", "waitMs"],
   put: [...KINDS.put.settings, ...WRITE_OPTIONS, "waitMs"],
   add: [...KINDS.add.settings, ...WRITE_OPTIONS],
   touch: [...KINDS.touch.settings, ...WRITE_OPTIONS],
@@ -51,10 +51,11 @@ export class Keyspace {
     return entryOrMissing(await this.#send("get", key, {}, options));
   }
 
-  /** As `get`, but the entry has only the `size` of its value. A missing key takes two requests. */
+  /** As `get`, but the entry has only the `size` of its value. A missing key takes two requests, and a wait fetches the value. */
   async head(key: Data, options: GetOptions = {}): Promise<Entry | undefined> {
     checkNames(options, OPTIONS.get, "head");
-    return (await head(this.#target, new ValidOperation("get", key, options), options)) ?? this.get(key, options);
+    const get = new ValidOperation("get", key, options);
+    return (options.waitMs === undefined && (await sendHead(this.#target, get, options))) || this.get(key, options);
   }
 
   /** Returns the key's new ETag. */
@@ -73,7 +74,7 @@ export class Keyspace {
   }
 
   /** Adds to a counter, and returns the sum. A missing key counts as 0. */
-  async add(key: Data, by: bigint | number = 1, options: AddOptions = {}): Promise<bigint> {
+  async add(key: Data, by: bigint | number, options: AddOptions = {}): Promise<bigint> {
     return entryOrError(await this.#send("add", key, { by }, options)).counter;
   }
 
@@ -98,7 +99,7 @@ export class Keyspace {
    */
   async waitForChange(key: Data, etag: bigint | undefined, options: CallOptions = {}): Promise<Entry | undefined> {
     checkNames(options, CALL_OPTIONS, "waitForChange");
-    return waitForChange(this.#target, new ValidOperation("get", key, { ifChanged: etag }), options);
+    return this.get(key, { ...options, ifChanged: etag, waitMs: Infinity });
   }
 
   /**
@@ -113,7 +114,7 @@ export class Keyspace {
   /** Applies up to 512 operations together, or none of them. It takes either gets or writes, and checks beside both. */
   async atomic(operations: Iterable<Operation>, options: AtomicOptions = {}): Promise<(Entry | undefined)[]> {
     checkNames(options, ATOMIC_OPTIONS, "an atomic batch");
-    const valid = Array.from(operations, (operation) => ValidOperation.ofBatch(operation));
+    const valid = listOf(operations).map((operation) => ValidOperation.ofBatch(operation));
     if (valid.some(({ op }) => op === "get") && valid.some(({ isWrite }) => isWrite)) {
       // A repeat would return the values of that later time.
       throw new KvorumError("rejected", "an atomic batch takes gets or writes, not both: use transact");
@@ -135,7 +136,10 @@ export class Keyspace {
   }
 
   /** As `scan`, but yields one folder for all keys that have the delimiter after the prefix. */
-  list(delimiter: Data, options: ranges.ScanOptions = {}): AsyncGenerator<Entry | ranges.Folder, void> {
+  list({ delimiter = "/", ...options }: ranges.ScanOptions & ranges.FolderOptions = {}): AsyncGenerator<
+    Entry | ranges.Folder,
+    void
+  > {
     return ranges.scan(this.#target, options, delimiter);
   }
 
@@ -144,7 +148,10 @@ export class Keyspace {
   }
 
   /** Yields the count of each folder that `list` would yield. */
-  countFolders(delimiter: Data, options: ranges.CountOptions = {}): AsyncIterable<ranges.FolderCount> {
+  countFolders({
+    delimiter = "/",
+    ...options
+  }: ranges.CountOptions & ranges.FolderOptions = {}): AsyncIterable<ranges.FolderCount> {
     return ranges.count(this.#target, options, delimiter);
   }
 

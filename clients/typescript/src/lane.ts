@@ -113,10 +113,11 @@ export class Lane {
       const { operation } = call;
       const isDuplicate = operation.isWrite && written.size === written.add(operation.keyId).size;
       (isDuplicate || bytes >= PART_BYTES_MAX ? passedOver : taken).push(call);
-      bytes += operation.key.length + (operation.value?.length ?? 0);
+      bytes += operation.length;
     }
     this.#waiting.unshift(...passedOver);
-    this.#isUrgent = passedOver.length >= taken.length; // One after the other, the writes of a busy key would be slow.
+    // If most calls write one key, their requests overlap. Otherwise each would wait for the answer to the one before.
+    this.#isUrgent = passedOver.length >= taken.length;
     return taken;
   }
 

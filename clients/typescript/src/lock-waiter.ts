@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import type { KeyWait } from "./call.ts";
-import { waitMsAfter } from "./reads.ts";
+import { waitMsAfter } from "./waits.ts";
 import type { RetryAfters } from "./endpoints.ts";
-import type { Data } from "./entry.ts";
+import { type Data, requiredETag } from "./entry.ts";
 import { checkNames, errorOf, hasCode, KvorumError, unknownAfter, warn } from "./errors.ts";
 import { Failure } from "./failure.ts";
 import { Lock, LockKey, RENEWAL_SHARE } from "./lock.ts";
@@ -47,7 +47,7 @@ export class LockWaiter {
       this.#throwIfStopped();
       const [began, ms] = [now(), waitMsAfter(since)];
       try {
-        // A read costs less than a write that fails, and it finds a lock that this waiter has taken unknowingly.
+        // A read costs less than a write that fails. It also frees a lock that a lost request of this waiter has taken.
         const isHeld = (polls || this.#inDoubt) && (await this.#isHeldByAnother());
         const lock =
           isHeld && polls ? undefined : await this.take(polls ? undefined : { ms, since, signal: this.#stopped });
@@ -77,14 +77,14 @@ export class LockWaiter {
     const taken = await this.#lockKey.send(this.#put, { wait, retryAfters: this.#retryAfters });
     if (taken instanceof Failure) return undefined;
     try {
-      if (taken.etag === 0n) throw new KvorumError("rejected", "the answer has no ETag: a proxy must keep that header");
+      const token = requiredETag(taken);
       // The client can't know when during a long wait it has got the lock, so it renews the lock first.
       if (ageMs() >= this.#lockKey.ttlMs * RENEWAL_SHARE) {
         ageMs = stopwatch();
-        if (!(await this.#lockKey.renew(taken.etag))) return undefined;
+        if (!(await this.#lockKey.renew(token))) return undefined;
       }
-      if (!this.#stopped.aborted) return new Lock(this.#lockKey, taken.etag, ageMs);
-      await this.#lockKey.free(taken.etag);
+      if (!this.#stopped.aborted) return new Lock(this.#lockKey, token, ageMs);
+      await this.#lockKey.free(token);
     } catch (error) {
       throw unknownAfter("the lock may be taken until its TTL", error);
     }

@@ -102,7 +102,7 @@ export class Lock implements AsyncDisposable {
     if (loss || !wasHeld) throw loss ?? this.#lossBy(CHANGED);
   }
 
-  /** Its pauses don't keep the program running. Otherwise a forgotten lock would be held for ever. */
+  /** The pauses between renewals don't keep the program running. Otherwise a forgotten lock would be held for ever. */
   async #keepRenewing(): Promise<void> {
     const { ttlMs, target } = this.lockKey;
     const { signal } = this.#ended;

@@ -85,6 +85,11 @@ export class ValidOperation {
     return this.op !== "get" && this.op !== "check";
   }
 
+  /** About the number of bytes in its key and value. */
+  get length(): number {
+    return this.key.length + (this.value?.length ?? 0);
+  }
+
   /** Is the same for the text and for the bytes of a key. */
   get keyId(): string {
     return keyIdOf(this.key);

@@ -22,6 +22,8 @@ export interface GetOptions extends ReadOptions {
   ifMatch?: bigint;
   /** The read fails with `precondition-failed` while the key has this ETag. */
   ifChanged?: bigint | undefined;
+  /** Lets the read wait so long until the key exists, or with `ifChanged` until it changes. */
+  waitMs?: number | undefined;
 }
 
 export interface AtomicOptions extends CallOptions {
@@ -51,7 +53,7 @@ export interface PutSettings {
 }
 
 export interface PutOptions extends WriteOptions, PutSettings {
-  /** Lets a put with `ifAbsent` wait in line until the key is free, for up to five minutes. */
+  /** Lets a put with `ifAbsent` wait so long in line until the key is free. With an idempotency key, 50 s at most. */
   waitMs?: number | undefined;
 }
 

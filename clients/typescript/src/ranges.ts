@@ -28,6 +28,11 @@ export interface ScanOptions extends CountOptions {
   values?: boolean | undefined;
 }
 
+export interface FolderOptions {
+  /** Ends the name of a folder: "/" by default. */
+  delimiter?: Data | undefined;
+}
+
 export interface DeleteRangeOptions extends Range, CallOptions {
   /** Deletes all keys of the keyspace. An empty prefix doesn't. */
   all?: boolean | undefined;
@@ -50,7 +55,7 @@ export class Folder {
 
   /** Throws if the name is not UTF-8. */
   get name(): string {
-    return textOf(this.nameBytes, "nameBytes");
+    return textOf(this.nameBytes, "the name of a folder is not UTF-8: use nameBytes");
   }
 }
 
@@ -117,7 +122,7 @@ export async function deleteRange(target: Target, options: DeleteRangeOptions): 
   let deleted = 0;
   try {
     for (let cursor: string | undefined; ;) {
-      const call = new Call(target, { ...options, kind: "single write", outlastsRateLimits: true });
+      const call = new Call(target, { ...options, kind: "unrepeatable write", outlastsRateLimits: true });
       const row: Row = await call.succeed({
         method: "DELETE",
         path: `/kv/${target.name}`,

@@ -1,17 +1,17 @@
-import { Call, type Plan, type Target, timeoutOf } from "./call.ts";
-import { idempotencyHeader } from "./batch.ts";
+import { Call, type KeyWait, type Target, timeoutOf } from "./call.ts";
+import { idempotencyHeader, kindOf } from "./batch.ts";
 import type { Cluster } from "./cluster.ts";
-import type { Entry } from "./entry.ts";
-import type { Failure } from "./failure.ts";
+import { Entry } from "./entry.ts";
+import { Failure } from "./failure.ts";
 import { JOINED_VALUE_BYTES_MAX } from "./lane.ts";
 import { invalid, type ValidOperation } from "./operation.ts";
 import { type PutOptions, queryOf, type ReadOptions, readQuery } from "./options.ts";
 import { Routes } from "./routes.ts";
 import { eitherSignal, now } from "./time.ts";
+import { REQUEST_WAIT_MS_MAX, waitForKey } from "./waits.ts";
 
 /** A call with less time than this doesn't wait for others. */
 const JOINED_TIME_MS_MIN = 100;
-const WAIT_MS_MAX = 5 * 60_000;
 
 export class RoutedTarget implements Target {
   readonly cluster: Cluster;
@@ -39,22 +39,36 @@ export function sendSingle(
   const sendAlone = async (): Promise<Entry | Failure> => {
     const query = operation.isWrite ? queryOf({ w: replicas }) : readQuery(options);
     const request = operation.toRequest(target.name, query, idempotencyHeader(idempotencyKey));
-    const kind = !operation.isWrite ? "read" : idempotencyKey === undefined ? "write" : "idempotent write";
-    const plan: Plan = { kind, key: operation.key, deadline, signal, explain };
-    if (consistency !== "stale") plan.leader = lane.leader;
-    if (waitMs !== undefined) {
-      if (!(waitMs > 0 && waitMs <= WAIT_MS_MAX))
-        throw invalid(operation.key, "waitMs must be above 0, and at most 5 minutes");
-      plan.wait = { ms: waitMs, signal: eitherSignal(cluster.closed, signal) };
-    }
-    return new Call(target, plan).run(request);
+    const leader = consistency === "stale" ? undefined : lane.leader;
+    const plan = { kind: kindOf([operation], options), key: operation.key, leader, signal, explain, timeoutMs };
+    if (waitMs === undefined) return new Call(target, { ...plan, deadline }).run(request);
+    if (!(waitMs > 0)) throw invalid(operation.key, "waitMs must be above 0");
+    const send = (wait: KeyWait): Promise<Entry | Failure> => new Call(target, { ...plan, wait }).run(request);
+    const stopped = eitherSignal(cluster.closed, signal);
+    // A shard remembers the 412 of an idempotency key, so a second request would not wait.
+    if (idempotencyKey !== undefined) return send({ ms: Math.min(waitMs, REQUEST_WAIT_MS_MAX), signal: stopped });
+    return waitForKey(operation, waitMs, stopped, send);
   };
   const isJoinable =
     cluster.joinsCalls &&
-    (explain ?? consistency ?? maxStalenessMs ?? replicas ?? idempotencyKey ?? waitMs) === undefined &&
+    [explain, consistency, maxStalenessMs, replicas, idempotencyKey, waitMs].every((option) => option === undefined) &&
     (operation.value?.length ?? 0) <= JOINED_VALUE_BYTES_MAX &&
     (operation.isWrite || !(operation.members.ifMatch ?? operation.members.ifNoneMatch)) &&
     timeoutMs >= JOINED_TIME_MS_MIN &&
     !cluster.reasonToStop(signal);
   return isJoinable ? lane.send(operation, deadline, signal, sendAlone) : sendAlone();
+}
+
+/** Returns undefined after any refusal. The answer to a HEAD has no body, so only a GET can tell the problem. */
+export async function sendHead(target: Target, get: ValidOperation, options: ReadOptions): Promise<Entry | undefined> {
+  const request = get.toRequest(target.name, readQuery(options));
+  return new Call(target, { ...options, kind: "read", key: get.key }).succeed({
+    ...request,
+    method: "HEAD",
+    read(answer) {
+      const [outcome, size] = [request.read(answer), answer.header("content-length")];
+      if (outcome instanceof Failure) return outcome.isTransient ? outcome : undefined;
+      return size === undefined ? undefined : new Entry(get.key, Number(size), outcome.etag, outcome.ttlMs);
+    },
+  });
 }

@@ -1,9 +1,9 @@
 import { sendAtomic } from "./batch.ts";
 import { ATTEMPT_MS_MIN, Call, timeoutOf } from "./call.ts";
-import { type Data, Entry } from "./entry.ts";
+import { type Data, Entry, requiredETag } from "./entry.ts";
 import { checkNames, errorOf, hasCode, KvorumError } from "./errors.ts";
 import type { Lock } from "./lock.ts";
-import { type Members, ValidOperation } from "./operation.ts";
+import { copyOf, type Members, ValidOperation } from "./operation.ts";
 import type { PutSettings } from "./options.ts";
 import { entryOrMissing } from "./part.ts";
 import { type RoutedTarget, sendSingle } from "./single.ts";
@@ -106,7 +106,7 @@ export class Transaction {
   async get(key: Data): Promise<Entry | undefined> {
     const get = this.#operation("get", key, {});
     const write = this.#writes.get(get.keyId);
-    if (write) return write.op === "put" ? new Entry(write.key, write.value, 0n) : undefined;
+    if (write) return write.op === "put" ? new Entry(write.key, copyOf(write.value), 0n) : undefined;
     return (await this.#reads.getOrInsertComputed(get.keyId, () => this.#read(get, false))).entry;
   }
 
@@ -138,6 +138,7 @@ export class Transaction {
 
   /** Makes the transaction fail with `lock-lost` unless the lock is held at the commit. */
   require(lock: Lock): void {
+    this.#checkOpen();
     if (lock.lockKey.target.name !== this.#target.name) {
       throw new KvorumError("rejected", "the lock is in another keyspace than the transaction");
     }
@@ -145,9 +146,13 @@ export class Transaction {
   }
 
   #operation(...parts: ConstructorParameters<typeof ValidOperation>): ValidOperation {
+    this.#checkOpen();
+    return new ValidOperation(...parts);
+  }
+
+  #checkOpen(): void {
     if (this.#hasEnded)
       throw new KvorumError("rejected", "the function of this transaction has returned: is an await missing?");
-    return new ValidOperation(...parts);
   }
 
   /**
@@ -192,8 +197,7 @@ export class Transaction {
 }
 
 function checkOf({ key }: ValidOperation, entry: Entry | undefined): ValidOperation {
-  if (entry?.etag === 0n) throw new KvorumError("rejected", "the answer has no ETag: a proxy must keep that header");
-  return new ValidOperation("check", key, entry ? { ifMatch: entry.etag } : { ifAbsent: true });
+  return new ValidOperation("check", key, entry ? { ifMatch: requiredETag(entry) } : { ifAbsent: true });
 }
 
 function checkOfTtl({ get, entry, ifDeadline }: Read): ValidOperation {

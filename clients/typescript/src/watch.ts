@@ -49,6 +49,7 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
    */
   #isInList: boolean;
   #hasStarted = false;
+  #hasLoop = false;
   #connectedAt: number | undefined;
 
   /** @internal */
@@ -77,12 +78,17 @@ export class Watch implements AsyncIterable<WatchEvent>, AsyncDisposable {
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<WatchEvent, void> {
+    // Two loops would move each other's position, and skip changes.
+    if (this.#hasLoop) throw new KvorumError("rejected", "a watch serves one loop at a time: open another watch");
+    this.#hasLoop = true;
     try {
       for await (const event of this.#follow(this.#stopped)) {
         if (event.type !== "cursor" || this.#options.cursors) yield event;
       }
     } catch (error) {
       if (!this.#closing.signal.aborted) throw error;
+    } finally {
+      this.#hasLoop = false;
     }
   }
 

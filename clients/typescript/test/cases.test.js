@@ -25,7 +25,7 @@ async function watch(shop, items, options) {
 
 const CALLS = {
   get: async (shop, _, signal) => (await shop.get("a", { signal }))?.text.match(/^5$/)[0],
-  add: async (shop) => assert.equal(await shop.add("a"), 5n) ?? true,
+  add: async (shop) => assert.equal(await shop.add("a", 1), 5n) ?? true,
   put: (shop) => shop.put("a", "5", { ifAbsent: true }),
   keyed: (shop) => shop.put("a", "5", { idempotencyKey: "k" }),
   delete: (shop) => shop.delete("a"),

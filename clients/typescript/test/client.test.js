@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import dns from "node:dns";
 import { mkdtempDisposableSync, writeFileSync } from "node:fs";
+import { Agent } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -30,6 +31,21 @@ test("bad input sends nothing", async (t) => {
     [() => shop.put("a", "x", { ifMatch: 7n, ifAbsent: true }), /several conditions/],
     [() => shop.put("a", "x", { idempotencyKey: "" }), /1 to 64/],
     [() => shop.touch("a"), /a TTL/],
+    [() => shop.add("a", 1, { idempotencyKey: null }), /1 to 64/],
+    [() => shop.add("a"), /the amount/],
+    [() => shop.get("a", { signal: new AbortController() }), /an AbortSignal/],
+    [() => shop.atomic({ op: "delete", key: "a" }), /an array/],
+    [() => shop.batch((async function* () {})()), /an array/],
+    [
+      () =>
+        shop.batch([
+          { op: "check", key: "a", ifAbsent: true },
+          { op: "delete", key: "b" },
+        ]),
+      /use atomic/,
+    ],
+    [() => shop.list("users/").next(), /takes no/],
+    [async () => (await shop.transact((tx) => tx)).require({}), /has returned/],
     [() => shop.add("a", 2 ** 53), /below 2\^53/],
     [() => shop.add("a", 2n ** 63n), /64 bits/],
     [() => shop.add("a", 0.5), /whole number/],
@@ -132,7 +148,7 @@ test("a write in doubt is not repeated after the machine has slept", async (t) =
     t.mock.timers.setTime(6 * 60_000);
     socket.destroy();
   });
-  await assert.rejects(connect(t, { endpoints: [url] }).add("a"), { code: "outcome-unknown", message: /too late/ });
+  await assert.rejects(connect(t, { endpoints: [url] }).add("a", 1), { code: "outcome-unknown", message: /too late/ });
   assert.equal(requests, 1);
 });
 
@@ -179,7 +195,7 @@ test("a count adds up its pages, and a folder that spans two", async (t) => {
     lines({ count: 4, bytes: 8 }),
   ]);
   const folders = await Array.fromAsync(
-    shop.countFolders("/"),
+    shop.countFolders(),
     ({ folder, count, bytes }) => `${folder.name} ${count} ${bytes}`,
   );
   assert.deepEqual(folders, ["a/ 1 2", "b/ 5 10"]);
@@ -210,4 +226,36 @@ test("a transaction doesn't commit after a failed read, even if its function ign
     { code: "denied" },
   );
   assert.equal(requests.length, 1);
+});
+
+test("a call that gets no socket of the application's agent ends in time, and unsent", async (t) => {
+  const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+  const { shop, requests } = await scripted(t, ["silence"], { agent });
+  const caller = new AbortController();
+  const first = assert.rejects(shop.get("a", { signal: caller.signal }), { code: "aborted" });
+  await assert.rejects(shop.put("b", "x", { timeoutMs: 300 }), { code: "unavailable" });
+  caller.abort();
+  await first;
+  assert.deepEqual(
+    requests.map(({ method }) => method),
+    ["GET"],
+  );
+});
+
+test("the options reach the node, and an error of explain hides no outcome", async (t) => {
+  const { shop, requests } = await scripted(t, ["ok get", "ok put"].map(answerNamed));
+  await shop.get("a", { consistency: "stale", maxStalenessMs: 1500, replicas: "one" });
+  assert.equal(await shop.put("a", "x", { replicas: "one", ttlMs: 1000.5, explain: assert.fail }), 7n);
+  assert.match(requests[0].url, /\?consistency=stale&max-staleness=1500ms&r=one&/);
+  assert.match(requests[1].url, /\?ttl=1001ms&w=one&.*&explain$/);
+});
+
+test("the environment completes a configuration, unless that has endpoints", async (t) => {
+  const { urls, requests } = await scripted(t, ["ok get", "ok get"].map(answerNamed));
+  t.mock.property(process, "env", { KVORUM_ENDPOINTS: urls[0], KVORUM_TOKEN: tokenOf("a") });
+  for (const config of [{ timeoutMs: 5000 }, { endpoints: urls }]) await connect(t, config).get("a");
+  assert.deepEqual(
+    requests.map(({ headers }) => headers.authorization),
+    [`Bearer ${tokenOf("a")}`, undefined],
+  );
 });

@@ -73,6 +73,18 @@ describe("waiting", { concurrency: true }, () => {
     assert.equal(requests.at(-1).headers["if-none-match"], '"6"');
   });
 
+  test("a put goes on waiting in line after the loss of its node, until its time is over", async (t) => {
+    const { shop, requests } = await scripted(t, answers("break", HELD, "ok put", ...Array(50).fill(HELD)));
+    assert.equal(await shop.put("a", "x", { ifAbsent: true, waitMs: 3_600_000 }), 7n);
+    assert.deepEqual(
+      requests.map(({ query }) => query.get("wait")),
+      ["10000ms", "1ms", "10000ms"],
+    );
+    const began = performance.now();
+    await assert.rejects(shop.put("a", "x", { ifAbsent: true, waitMs: 300 }), { code: "precondition-failed" });
+    assert.ok(performance.now() - began >= 299);
+  });
+
   test("a watch waits for a slow consumer, but leaves a frozen node", async (t) => {
     const follow = async (consumerMs, then) => {
       const cursors = [];
@@ -96,6 +108,7 @@ describe("waiting", { concurrency: true }, () => {
     for await (const _ of watch) break;
     const rest = Array.fromAsync(watch);
     await until(() => requests.length === 3);
+    await assert.rejects(Array.fromAsync(watch), /one loop at a time/);
     watch.close();
     assert.deepEqual(await rest, []);
     assert.deepEqual(

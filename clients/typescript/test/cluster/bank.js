@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { configFromEnv, Kvorum } from "../../src/index.ts";
+import { Kvorum } from "../../src/index.ts";
 
-const shop = new Kvorum({ ...configFromEnv(), timeoutMs: 60_000 }).keyspace();
+const shop = new Kvorum({ timeoutMs: 60_000 }).keyspace();
 const ACCOUNTS = Array.from({ length: 8 }, (_, n) => `typescript/account/${n}`);
 const COUNTER = "typescript/counter";
 const expected = new Map();
@@ -24,7 +24,7 @@ async function transfer(n) {
   await shop.transact(async (tx) => {
     for (const [key, by] of amounts) tx.put(key, `${((await tx.get(key))?.counter ?? 0n) + by}`);
   });
-  await shop.add(COUNTER);
+  await shop.add(COUNTER, 1);
   await shop.batch([COUNTER, "typescript/twin"].map((key) => ({ op: "add", key, by: 1 })));
   for (const [key, by] of [...amounts, [COUNTER, 2n], ["typescript/twin", 1n]]) acknowledge(key, by);
   const accounts = await shop.atomic(ACCOUNTS.map((key) => ({ op: "get", key })));
@@ -37,7 +37,7 @@ async function transfer(n) {
 async function joinedAdds() {
   const keys = Array.from({ length: 32 }, (_, n) => `typescript/joined/${n}`);
   assert.deepEqual(
-    await Promise.all(keys.map((key) => shop.add(key))),
+    await Promise.all(keys.map((key) => shop.add(key, 1))),
     keys.map((key) => acknowledge(key, 1n)),
   );
 }
@@ -73,6 +73,7 @@ const watched = countChanges(await shop.watch({ prefix: COUNTER, allChanges: tru
 await Promise.all([transfer, transfer, joinedAdds, abortedPuts, incrementUnderLock, incrementUnderLock].map(repeat));
 const stored = await Array.fromAsync(shop.scan({ prefix: "typescript/" }), ({ key, counter }) => [key, counter]);
 assert.deepEqual(new Map(stored), expected);
+assert.ok(notDone.length > 0);
 assert.deepEqual((await shop.batch(notDone.map((key) => ({ op: "get", key })))).filter(Boolean), []);
 await shop.delete(COUNTER);
 assert.equal(await watched, expected.get(COUNTER));

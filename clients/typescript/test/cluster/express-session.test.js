@@ -45,6 +45,12 @@ test("a session is kept, renewed without a new version, and destroyed", async (t
   assert.deepEqual([await open("/look"), await stored()], [0, undefined]);
 });
 
+test("a session that only touches have kept alive survives a save", async (t) => {
+  const { ask, stored } = await start(t, {});
+  await ask("set", "a", { cookie: { originalMaxAge: HOUR, expires: new Date(0) } });
+  assert.ok((await stored()).ttlMs > HOUR / 2);
+});
+
 test("a session above the limit is a clear error, and the stored one stays", async (t) => {
   const { open, errors, stored } = await start(t, {});
   await open("/visit");
@@ -59,7 +65,7 @@ test("the store lists, counts and clears only its own sessions, and revives none
   const data = { cookie: {}, name: "ada" };
   await shop.put(prefix.slice(0, -1), "mine");
   await Promise.all([ask("set", "a", data), ask("set", "b", data), ask("touch", "c", data)]);
-  await ask("set", "b", { cookie: { expires: new Date(0) } });
+  await ask("set", "b", { cookie: { originalMaxAge: -1 } });
   assert.deepEqual([await ask("all"), await ask("length")], [{ a: data }, 1]);
   await ask("clear");
   assert.equal(await ask("get", "a"), null);

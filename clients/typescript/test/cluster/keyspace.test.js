@@ -58,12 +58,12 @@ withNodes("conditions and TTLs", async (shop, key) => {
 withNodes("a counter has 64 bits, and a rate limit gets its TTL back after a reset", async (shop, key) => {
   assert.equal(await shop.add(key, 2n ** 63n - 2n), 2n ** 63n - 2n);
   assert.equal((await shop.atomic([{ op: "add", key, by: 1 }]))[0].counter, 2n ** 63n - 1n);
-  await assert.rejects(shop.add(key), { code: "out-of-range" });
+  await assert.rejects(shop.add(key, 1), { code: "out-of-range" });
   await shop.put(key, "100");
   await assert.rejects(shop.add(key, 1, { max: 100, ttlIfNoneMs: HOUR }), { code: "out-of-range" });
   assert.ok((await shop.get(key)).ttlMs > HOUR / 2);
   await shop.put(key, "many");
-  await assert.rejects(shop.add(key), { code: "not-a-number" });
+  await assert.rejects(shop.add(key, 1), { code: "not-a-number" });
 });
 
 withNodes("a session is read and renewed", async (shop, key) => {
@@ -127,13 +127,13 @@ withNodes("a range is scanned, listed, counted and deleted", async (shop, prefix
   assert.deepEqual(await keysOf({ snapshot: true }), keys);
   assert.deepEqual(await keysOf({ snapshot: true, limit: 3 }), keys.slice(0, 3));
   assert.deepEqual(await keysOf({ reverse: true, limit: 1200, values: false }), keys.toReversed().slice(0, 1200));
-  const items = await Array.fromAsync(shop.list("/", { prefix, values: false }));
+  const items = await Array.fromAsync(shop.list({ prefix, values: false }));
   assert.deepEqual(
     items.map((item) => (item instanceof Folder ? item.name : item.size)),
     [`${prefix}0/`, `${prefix}1/`, 3],
   );
   assert.deepEqual(await shop.count({ prefix }), { count: 2501, bytes: 7503 });
-  assert.deepEqual(await Array.fromAsync(shop.countFolders("/", { prefix }), ({ count }) => count), [1250, 1250]);
+  assert.deepEqual(await Array.fromAsync(shop.countFolders({ prefix }), ({ count }) => count), [1250, 1250]);
   for (const range of [{}, { prefix: "" }, { prefix: undefined }, { start: prefix }]) {
     await assert.rejects(shop.deleteRange(range), { code: "rejected" });
   }
@@ -156,7 +156,7 @@ withNodes(
     await Promise.all(Array.from({ length: 300 }, (_, n) => carts.put(prefix + n, "a")));
     await carts.put(prefix, "b", { replicas: "quorum" });
     assert.equal((await carts.get(prefix, { replicas: "quorum" })).text, "b");
-    await assert.rejects(carts.add(prefix), { type: "needs-raft" });
+    await assert.rejects(carts.add(prefix, 1), { type: "needs-raft" });
   },
   "carts",
 );
@@ -167,11 +167,14 @@ withNodes("a get waits for a change, and a put waits in line", async (shop, key)
   const etag = await shop.put(key, "a");
   assert.equal((await created).etag, etag);
   await assert.rejects(shop.waitForChange(key, etag, { signal: AbortSignal.timeout(200) }), { code: "aborted" });
-  const [changed, inLine] = [shop.waitForChange(key, etag), shop.put(key, "b", { ifAbsent: true, waitMs: 60_000 })];
+  const inLine = shop.put(key, "b", { ifAbsent: true, waitMs: 60_000 });
   await sleep(100);
   await shop.delete(key);
-  assert.notEqual((await changed)?.etag, etag);
-  assert.equal(await inLine, (await shop.get(key)).etag);
+
+  const changed = shop.waitForChange(key, await inLine);
+  await assert.rejects(shop.head(key, { ifChanged: await inLine, waitMs: 100 }), { code: "precondition-failed" });
+  await shop.put(key, "c");
+  assert.equal((await changed).text, "c");
 });
 
 withNodes("transactions on one key all commit, and keep its TTL", async (shop, key) => {

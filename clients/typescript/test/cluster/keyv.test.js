@@ -37,7 +37,7 @@ test("any key and any TTL work", async () => {
   await keyv.setMany(keys.map((key, index) => ({ key, value: index, ttl: 1e15 })));
   assert.deepEqual(await keyv.getMany(keys), [0, 1, 2, 3, 4]);
   await keyv.set("brief", "x", 60_000);
-  assert.ok((await shop.get(`${prefix}any:/brief`)).ttlMs <= 60_000);
+  assert.equal(Math.round((await shop.get(`${prefix}any:/brief`)).ttlMs / 60_000), 1);
   assert.equal(await keyv.set("brief", "x", 200), true);
   await keyv.clear();
   assert.deepEqual(await keyv.hasMany(keys), [false, false, false, false, false]);

@@ -2,10 +2,10 @@
 
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { configFromEnv, Kvorum } from "../../src/index.ts";
+import { Kvorum } from "../../src/index.ts";
 import { outcomeOf } from "../scripted.js";
 
-const clients = new Map([true, false].map((joinCalls) => [joinCalls, new Kvorum({ ...configFromEnv(), joinCalls })]));
+const clients = new Map([true, false].map((joinCalls) => [joinCalls, new Kvorum({ joinCalls })]));
 const ms = (seconds) => (seconds === undefined ? undefined : 1000 * seconds);
 
 function make(shop, { op, key, value, valueBytes, by, min, max, ttl, timeout, cancelAfter, ...rest }) {

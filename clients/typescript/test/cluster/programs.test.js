@@ -84,10 +84,10 @@ test("a program goes on while it waits for a watch or a lock", async (t) => {
   const [shop, key] = [connect(t), randomUUID()];
   const lock = await shop.lock(key);
   const programs = Promise.all([
-    run('await shop.add(key + "waiting"); await using lock = await shop.lock(key); console.log("locked");', key),
+    run('await shop.add(key + "waiting", 1); await using lock = await shop.lock(key); console.log("locked");', key),
     run(
       `const watch = await shop.watch({ prefix: key + "news" });
-         await shop.add(key + "waiting");
+         await shop.add(key + "waiting", 1);
          for await (const { entry } of watch) { console.log(entry.text); break; }`,
       key,
     ),
@@ -104,7 +104,7 @@ test("worker threads and the processes of node:cluster count exactly", async (t)
     `
     import cluster from "node:cluster";
     import { isMainThread, Worker } from "node:worker_threads";
-    await Promise.all(Array.from({ length: 200 }, () => shop.add(key)));
+    await Promise.all(Array.from({ length: 200 }, () => shop.add(key, 1)));
     if (cluster.isWorker) cluster.worker.disconnect();
     else if (isMainThread) for (let n = 0; n < 2; n++) cluster.fork(), new Worker(import.meta.filename);`,
     key,

@@ -15,19 +15,19 @@ describe("waiting", { concurrency: true }, () => {
   test("a lock without renewals is lost before its TTL", async (t) => {
     const { shop } = await scripted(t, answers("ok put", ...Array(50).fill("silence")));
     const began = Date.now();
-    const lock = await shop.lock("a", { ttlMs: 5000 });
+    const lock = await shop.lock("a", { ttlMs: 10_000 });
     await once(lock.signal, "abort");
-    assert.ok(Date.now() - began >= 2900 && Date.now() - began < 5000);
+    assert.ok(Date.now() - began >= 5900 && Date.now() - began < 10_000);
     await assert.rejects(lock.release(), { code: "lock-lost", message: /not renewed in time/ });
   });
 
   test("a waiter keeps its place in the line, and renews the lock after a long wait", async (t) => {
     const requests = [];
     const url = await serve(t, async (request) => {
-      if (requests.push(request) === 2) await sleep(1100);
+      if (requests.push(request) === 2) await sleep(3100);
       request.socket.end(answerNamed([HELD, "ok put", "ok put"][requests.length - 1] ?? "ok delete"));
     });
-    await (await connect(t, { endpoints: [url] }).lock("a", { ttlMs: 5000 })).release();
+    await (await connect(t, { endpoints: [url] }).lock("a")).release();
     assert.equal(methodsOf(requests), "PUT PUT PATCH DELETE");
     assert.equal(requests[1].query.get("wait"), "10000ms");
     assert.ok(Number.parseInt(requests[1].query.get("waited")) >= 10);

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * node, because an election would prolong the TTLs that ShedLock's tests wait for.
  */
 @Tag("process")
+@Tag("slow")
 @Timeout(300)
 class ShedLockProcessTest extends AbstractExtensibleLockProviderIntegrationTest {
 

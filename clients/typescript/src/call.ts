@@ -11,6 +11,7 @@ import { Backoff, now, type Semaphore, sleep, stopwatch } from "./time.ts";
 const DOUBT_MS_MAX = 5 * 60_000;
 /** With less time than this, an attempt would only turn a refusal into an unknown outcome. */
 export const ATTEMPT_MS_MIN = 50;
+const LARGE_REQUEST_BYTES = 256 << 10;
 const NODE_TIMEOUT_MS_MAX = 60_000;
 const WITHOUT_WRITERS_MS = 60_000;
 
@@ -72,6 +73,8 @@ export class Call {
   readonly #retryAfters: RetryAfters;
   readonly #pauses = new Backoff();
   #deadline: number;
+  /** Is undefined for a call that waits behind no others. */
+  #places: Semaphore | undefined;
   #place: Semaphore | undefined;
   /** ID.N. It is undefined without a writer, and when a node has refused it. */
   #writerTag: string | undefined;
@@ -90,10 +93,13 @@ export class Call {
     this.#deadline = plan.deadline ?? now() + this.#timeoutMs;
     this.#retryAfters = plan.retryAfters ?? new Map();
     this.silenceMs = silenceMsBefore(this.#deadline);
+    this.#places = plan.isForLock || plan.wait ? undefined : target.cluster.places;
   }
 
   /** Is for a request that succeeds or fails as a whole. It returns a failure that is a result, and throws any other. */
   async run<T>(request: Request<T>): Promise<T | Failure> {
+    if (request.isStream) this.#places = undefined;
+    if ((request.body?.length ?? 0) >= LARGE_REQUEST_BYTES) this.#places &&= this.#cluster.placesOfLargeRequests;
     let outcome!: T | Failure;
     const ending = await this.repeat(async () => {
       outcome = await this.attempt(request);
@@ -101,7 +107,7 @@ export class Call {
       this.inDoubt = failure !== undefined && (this.inDoubt || (this.#plan.kind !== "read" && failure.mayHaveApplied));
       this.#isKeyLocked ||= failure?.type === "in-transaction";
       return failure;
-    }, !request.isStream);
+    });
     if (ending) throw errorOf({ ...ending, inDoubt: this.inDoubt });
     return outcome;
   }
@@ -114,9 +120,8 @@ export class Call {
   }
 
   /** Calls a function that makes an attempt and sets `inDoubt`, until it returns no failure or the call gives up. */
-  async repeat(attempt: () => Promise<Failure | undefined>, needsPlace = true): Promise<Ending | undefined> {
-    needsPlace &&= !this.#plan.isForLock && !this.#plan.wait;
-    let stop = (needsPlace && (await this.#takePlace())) || this.#reasonToStop();
+  async repeat(attempt: () => Promise<Failure | undefined>): Promise<Ending | undefined> {
+    let stop = (await this.#takePlace()) || this.#reasonToStop();
     const takesWriter = !stop && this.#plan.kind === "write" && now() >= this.#target.withoutWritersUntil;
     const writer = takesWriter ? this.#cluster.borrowWriter() : undefined;
     this.#writerTag = writer && `${writer.id}.${++writer.number}`;
@@ -130,7 +135,7 @@ export class Call {
         }
         const pauseMs = this.#pauseAfter(failure);
         if (pauseMs === undefined) return { failure, signal: this.#plan.signal };
-        stop = (await this.#sleep(pauseMs)) || (needsPlace && (await this.#takePlace())) || this.#reasonToStop();
+        stop = (await this.#sleep(pauseMs)) || (await this.#takePlace()) || this.#reasonToStop();
       }
       return { stop, failure, signal: this.#plan.signal };
     } catch (error) {
@@ -231,8 +236,8 @@ export class Call {
   }
 
   async #takePlace(): Promise<Stop | undefined> {
-    if (this.#place) return undefined;
-    const places = this.#isKeyLocked ? this.#cluster.placesOfLockedKeys : this.#cluster.places;
+    if (this.#place || !this.#places) return undefined;
+    const places = this.#isKeyLocked ? this.#cluster.placesOfLockedKeys : this.#places;
     if (!(await places.acquire(queueMsBefore(this.#deadline), this.#plan.signal)))
       return this.#reasonToStop() ?? "queue";
     this.#place = places;

@@ -35,6 +35,8 @@ export class Cluster {
   readonly places: Semaphore;
   /** Has the places of calls whose keys a transaction has locked, so that such a key can't stop all other calls. */
   readonly placesOfLockedKeys: Semaphore;
+  /** Has the places of large requests. Many at once would crowd each other until all are late, and are sent again. */
+  readonly placesOfLargeRequests: Semaphore;
   /** Has a place for each request of a lane beyond its first. So a slow shard leaves half of `places` to others. */
   readonly extraRequests: Semaphore;
   /** Is set once a node has said that all nodes take `ttl=keep`. */
@@ -61,6 +63,7 @@ export class Cluster {
     this.joinsCalls = joinCalls;
     this.places = new Semaphore(maxCalls);
     this.placesOfLockedKeys = new Semaphore(Math.ceil(maxCalls / 4));
+    this.placesOfLargeRequests = new Semaphore(Math.ceil(maxCalls / 16));
     this.extraRequests = new Semaphore(Math.floor(maxCalls / 2));
   }
 

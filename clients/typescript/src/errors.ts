@@ -60,7 +60,7 @@ const STOPS = {
   aborted: ["aborted", "the call was aborted"],
   closed: ["closed", "the client is closed"],
   timeout: ["unavailable", "the time of the call is over"],
-  queue: ["unavailable", "the call has waited too long behind other calls"],
+  queue: ["unavailable", "the call has waited too long behind other calls: use a batch, or a longer timeoutMs"],
   doubt: ["unavailable", "it is too late to repeat the write safely"],
 } as const satisfies Record<string, [ErrorCode, string]>;
 

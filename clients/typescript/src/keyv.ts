@@ -1,16 +1,18 @@
 import { createHash } from "node:crypto";
 import { EventEmitter } from "node:events";
 import { type KeyvStorageCapability, keyvStorageCapability, type KeyvStorageEntry } from "keyv";
+import type { Entry } from "./entry.ts";
 import { KvorumError } from "./errors.ts";
 import type { Keyspace } from "./keyspace.ts";
 import { KEY_BYTES_MAX, nearestTtl, VALUE_BYTES_MAX } from "./operation.ts";
+import type { Operation } from "./options.ts";
 
 export interface KeyvKvorumOptions {
   /** Comes before all keys: "keyv/" by default. */
   prefix?: string | undefined;
 }
 
-/** A store for Keyv. The client joins the concurrent calls of the methods for many keys. */
+/** A store for Keyv. */
 export class KeyvKvorum extends EventEmitter {
   /** Keyv sets it. */
   namespace: string | undefined;
@@ -33,13 +35,9 @@ export class KeyvKvorum extends EventEmitter {
 
   /** A value above the limit is not stored. The key is deleted then, so that no older value is served. */
   async set(key: string, value: unknown, expires?: number): Promise<boolean> {
-    if (typeof value !== "string")
-      throw new KvorumError("rejected", "the store takes only text: keep Keyv's serialization on");
-    const ttlMs = expires === undefined ? Infinity : expires - Date.now();
-    const fits = Buffer.byteLength(value) <= VALUE_BYTES_MAX;
-    if (fits && ttlMs > 0) await this.#keyspace.put(this.#keyOf(key), value, { ttlMs: nearestTtl(ttlMs) });
-    else await this.delete(key);
-    return fits;
+    const write = this.#writeOf({ key, value, expires });
+    await (write.op === "put" ? this.#keyspace.put(write.key, write.value, { ttlMs: write.ttlMs }) : this.delete(key));
+    return fits(value);
   }
 
   async delete(key: string): Promise<boolean> {
@@ -51,22 +49,20 @@ export class KeyvKvorum extends EventEmitter {
   }
 
   async getMany(keys: string[]): Promise<(string | undefined)[]> {
-    return Promise.all(keys.map((key) => this.get(key)));
+    return (await this.#batch(keys.map((key) => ({ op: "get", key: this.#keyOf(key) })))).map((entry) => entry?.text);
   }
 
-  /** If a key comes twice, its last entry wins. */
   async setMany(entries: KeyvStorageEntry<unknown>[]): Promise<boolean[]> {
-    const last = new Map(entries.map((entry) => [entry.key, entry]));
-    const results = new Map(last.values().map(({ key, value, expires }) => [key, this.set(key, value, expires)]));
-    return Promise.all(entries.map(async ({ key }) => (await results.get(key)) === true));
+    await this.#batch(entries.map((entry) => this.#writeOf(entry)));
+    return entries.map(({ value }) => fits(value));
   }
 
   async deleteMany(keys: string[]): Promise<boolean[]> {
-    return Promise.all(keys.map((key) => this.delete(key)));
+    return (await this.#batch(keys.map((key) => ({ op: "delete", key: this.#keyOf(key) })))).map(Boolean);
   }
 
   async hasMany(keys: string[]): Promise<boolean[]> {
-    return Promise.all(keys.map((key) => this.has(key)));
+    return (await this.getMany(keys)).map((text) => text !== undefined);
   }
 
   async clear(): Promise<void> {
@@ -79,6 +75,19 @@ export class KeyvKvorum extends EventEmitter {
     for await (const { key, text } of this.#keyspace.scan({ prefix })) yield [key.slice(prefix.length), text];
   }
 
+  /** If a key comes twice, only its last operation is sent. */
+  async #batch(operations: Operation[]): Promise<(Entry | undefined)[]> {
+    const last = [...new Map(operations.map((operation) => [operation.key, operation])).values()];
+    const entries = new Map((await this.#keyspace.batch(last)).map((entry, index) => [last[index]?.key, entry]));
+    return operations.map(({ key }) => entries.get(key));
+  }
+
+  #writeOf({ key, value, expires = Infinity }: KeyvStorageEntry<unknown>): Operation {
+    const ttlMs = expires - Date.now();
+    if (fits(value) && ttlMs > 0) return { op: "put", key: this.#keyOf(key), value, ttlMs: nearestTtl(ttlMs) };
+    return { op: "delete", key: this.#keyOf(key) };
+  }
+
   /** A namespace can't reach into the folder of another one, because its colons are escaped. */
   get #folder(): string {
     return `${this.#prefix}${encodeURIComponent(this.namespace ?? "")}:`;
@@ -89,4 +98,9 @@ export class KeyvKvorum extends EventEmitter {
     if (Buffer.byteLength(whole) <= KEY_BYTES_MAX && whole.isWellFormed()) return whole;
     return `${this.#folder}~${createHash("sha256").update(key, "utf16le").digest("base64url")}`;
   }
+}
+
+function fits(value: unknown): value is string {
+  if (typeof value === "string") return Buffer.byteLength(value) <= VALUE_BYTES_MAX;
+  throw new KvorumError("rejected", "the store takes only text: keep Keyv's serialization on");
 }

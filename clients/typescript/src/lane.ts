@@ -82,7 +82,8 @@ export class Lane {
   /** Starts the requests that are due. */
   #dispatch(): void {
     for (;;) {
-      while (this.#waiting[0]?.isOpen === false) this.#waiting.shift();
+      const firstOpen = this.#waiting.findIndex((call) => call.isOpen);
+      if (firstOpen !== 0) this.#waiting.splice(0, firstOpen < 0 ? Infinity : firstOpen);
       const [first] = this.#waiting;
       if (!first) return this.#stopPatience();
       const size = this.#hasLargeValues ? 1 : this.#target.cluster.batchSize.calls;

@@ -28,9 +28,10 @@ function callListeners(this: AbortSignal): void {
   listenersOf.get(this)?.forEach((listener) => listener());
 }
 
-/** Returns the function that removes the listener. The signal must not be aborted yet. */
+/** Returns the function that removes the listener. If the signal is aborted already, the listener is called soon. */
 export function onAbort(signal: AbortSignal | undefined, listener: () => void): () => void {
-  if (!signal) return () => {};
+  if (signal?.aborted) queueMicrotask(listener);
+  if (!signal || signal.aborted) return () => {};
   const listeners = listenersOf.getOrInsertComputed(signal, () => new Set()).add(listener);
   if (listeners.size === 1) signal.addEventListener("abort", callListeners);
   return () => listeners.delete(listener) && listeners.size === 0 && signal.removeEventListener("abort", callListeners);
@@ -41,7 +42,6 @@ export const eitherSignal = (own: AbortSignal, given: AbortSignal | undefined): 
 
 /** Ends early, and without an error, when one of the signals is aborted. */
 export async function sleep(ms: number, ...signals: (AbortSignal | undefined)[]): Promise<void> {
-  if (signals.some((signal) => signal?.aborted)) return;
   const { promise, resolve } = Promise.withResolvers<void>();
   const timer = setTimeout(resolve, Math.ceil(ms));
   const removals = signals.map((signal) => onAbort(signal, resolve));
@@ -54,6 +54,8 @@ export async function sleep(ms: number, ...signals: (AbortSignal | undefined)[])
 export class Semaphore {
   #free: number;
   readonly #waiters = new Set<() => void>();
+  /** A new iterator would have to pass all the waiters that have left. */
+  readonly #inOrder = this.#waiters.values();
 
   constructor(places: number) {
     this.#free = places;
@@ -88,8 +90,7 @@ export class Semaphore {
   }
 
   release(): void {
-    const [admitFirst] = this.#waiters;
-    if (admitFirst) admitFirst();
+    if (this.hasWaiters) this.#inOrder.next().value?.();
     else this.#free++;
   }
 }

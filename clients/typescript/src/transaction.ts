@@ -48,7 +48,7 @@ export async function transact<T>(
     if (runs === 0) held.use(await turns.take(conflict.key ?? "", deadline - now(), signal));
     else await sleep(pauses.next() / 8, signal);
     if (deadline - now() < ATTEMPT_MS_MIN) {
-      const message = `others keep changing the keys of the transaction, such as ${JSON.stringify(conflict.key)}`;
+      const message = `the time is over, as others keep changing the keys of the transaction, such as ${JSON.stringify(conflict.key)}`;
       throw new KvorumError("precondition-failed", message, KvorumError.failureOf(conflict));
     }
     const stop = target.cluster.reasonToStop(signal);

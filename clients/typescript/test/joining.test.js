@@ -171,3 +171,32 @@ test("an error of the function for headers ends the calls, and spoils nothing", 
   error = undefined;
   await Promise.all(keysIn(0, 20).map((key) => shop.put(key, "x")));
 });
+
+for (const joinCalls of [true, false]) {
+  test(`the end of a long queue takes time in proportion to its length, ${joinCalls ? "with" : "without"} joining`, async (t) => {
+    const shop = connect(t, { endpoints: [await serve(t, () => {})], joinCalls, timeoutMs: 600_000 });
+    const cpuForEach = async (count) => {
+      const [caller, before] = [new AbortController(), process.threadCpuUsage()];
+      const calls = Promise.allSettled(Array.from({ length: count }, () => shop.get("a", { signal: caller.signal })));
+      caller.abort();
+      await calls;
+      return process.threadCpuUsage(before).user / count;
+    };
+    await cpuForEach(10_000);
+    const [few, many] = [await cpuForEach(10_000), await cpuForEach(100_000)];
+    t.diagnostic(`${few} and ${many} µs for each call`);
+    assert.ok(many < 3 * few);
+  });
+}
+
+test("only a few large values are under way at a time", async (t) => {
+  const { shop, node } = await warmClient(t);
+  const answer = Promise.withResolvers();
+  node.hold = ({ method }) => method === "PUT" && answer.promise;
+  const puts = Promise.all(keysIn(0, 10).map((key) => shop.put(key, Buffer.alloc(2 ** 20, "x"))));
+  await until(() => node.requests.length >= 4);
+  for (const key of keysIn(0, 20)) await shop.get(key);
+  assert.equal(node.requests.length, 24);
+  answer.resolve();
+  await puts;
+});

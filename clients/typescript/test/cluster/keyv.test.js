@@ -31,6 +31,14 @@ test("a value above the limit is a miss, and the older value is gone", async () 
   assert.equal(await keyv.get("page"), undefined);
 });
 
+test("the calls for many keys keep their order, and the last value of a key wins", async () => {
+  const keyv = cache("many");
+  const keys = Array.from({ length: 2000 }, (_, n) => `${n}`);
+  assert.ok((await keyv.setMany([...keys, "0"].map((key, value) => ({ key, value })))).every(Boolean));
+  assert.deepEqual(await keyv.getMany(keys), keys.map(Number).with(0, 2000));
+  assert.deepEqual(await keyv.deleteMany(["1", "none"]), [true, false]);
+});
+
 test("any key and any TTL work", async () => {
   const keyv = cache("any");
   const keys = ["x".repeat(5000), "x".repeat(5001), "\ud800", "\ud801", "../{a}"];

@@ -18,7 +18,7 @@ function make(shop, { op, key, value, valueBytes, by, min, max, ttl, timeout, ca
   if (op === "get") return shop.get(key, call);
   if (op === "put")
     return shop.put(key, valueBytes ? Buffer.alloc(valueBytes, "x") : value, { ...write, ttlMs: ms(ttl) });
-  if (op === "add") return shop.add(key, by, { ...write, min, max, ttlMs: ms(ttl) });
+  if (op === "add") return shop.add(key, by ?? 1, { ...write, min, max, ttlMs: ms(ttl) });
   return op === "touch" ? shop.touch(key, ms(ttl), write) : shop.delete(key, write);
 }
 

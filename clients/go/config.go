@@ -74,9 +74,11 @@ func ConfigFromEnv() Config {
 // although the application has named a CA.
 func (c Config) defaultScheme() string {
 	wantsTLS := c.CA != "" || c.CAFile != "" || c.TLSName != ""
-	if transport, ok := c.Transport.(*http.Transport); ok && transport.TLSClientConfig != nil {
-		own := transport.TLSClientConfig
-		wantsTLS = wantsTLS || own.RootCAs != nil || len(own.Certificates) > 0 || own.GetClientCertificate != nil
+	if transport, ok := c.Transport.(*http.Transport); ok {
+		// A transport sets this field at its first request, perhaps on another goroutine. Clone waits for that.
+		if own := transport.Clone().TLSClientConfig; own != nil {
+			wantsTLS = wantsTLS || own.RootCAs != nil || len(own.Certificates) > 0 || own.GetClientCertificate != nil
+		}
 	}
 	if wantsTLS {
 		return "https"

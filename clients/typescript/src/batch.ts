@@ -1,7 +1,7 @@
 import { PART_BYTES_MAX, PART_LINES_MAX } from "./batch-size.ts";
-import { Call, type Plan, type Target } from "./call.ts";
+import { Call, kindOf, type Target } from "./call.ts";
 import type { Entry } from "./entry.ts";
-import { type Ending, errorOf, hasCode, KvorumError } from "./errors.ts";
+import { type Ending, errorOf, KvorumError } from "./errors.ts";
 import { Failure } from "./failure.ts";
 import type { Headers } from "./headers.ts";
 import { invalid, ValidOperation } from "./operation.ts";
@@ -48,16 +48,11 @@ export async function sendBatch(
     else ending = await sendPart(target, part, options);
   }
   const results = await settled;
-  if (results.every((result): result is Entry | undefined => !(result instanceof KvorumError))) return results;
   const errors = results.filter((result) => result instanceof KvorumError);
-  throw new BatchError(
-    results,
-    errors.reduce((worst, next) => (isWorse(next, worst) ? next : worst)),
-  );
+  const [firstError] = errors;
+  if (!firstError) return results as (Entry | undefined)[];
+  throw new BatchError(results, errors.find(({ code }) => code === "outcome-unknown") ?? firstError);
 }
-
-const isWorse = (error: KvorumError, other: KvorumError): boolean =>
-  hasCode(error, "outcome-unknown") && other.code !== "outcome-unknown";
 
 function lineOrError(operation: Operation): Line | KvorumError {
   try {
@@ -110,11 +105,6 @@ export function idempotencyHeader(key: string | undefined): Headers {
   throw new KvorumError("rejected", "an idempotency key must have 1 to 64 printable ASCII characters");
 }
 
-export function kindOf(operations: readonly ValidOperation[], { idempotencyKey }: AtomicOptions): Plan["kind"] {
-  if (!operations.some(({ isWrite }) => isWrite)) return "read";
-  return idempotencyKey === undefined ? "write" : "idempotent write";
-}
-
 /** `Array.from` would take any other object for an empty list. */
 export function listOf(operations: Iterable<Operation>): Operation[] {
   if (Symbol.iterator in Object(operations)) return [...operations];
@@ -137,7 +127,7 @@ export async function sendAtomic(
     const abortedBy = failures.find((failure) => !failure.isAnyOf("not-done", "key-not-found"));
     return abortedBy ? { outcomes, abortedBy } : answer.foreign;
   });
-  const kind = kindOf(operations, options);
+  const kind = kindOf(operations, options.idempotencyKey);
   const { outcomes, abortedBy } = await new Call(target, { ...options, kind }).succeed({
     ...request,
     query: ["atomic=true"],

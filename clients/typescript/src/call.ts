@@ -4,6 +4,7 @@ import type { Endpoint, RetryAfters } from "./endpoints.ts";
 import { type Ending, errorOf, type Stop, unknownAfter, warn } from "./errors.ts";
 import type { Limits, Request } from "./exchange.ts";
 import { Failure } from "./failure.ts";
+import type { ValidOperation } from "./operation.ts";
 import { type CallOptions, millis } from "./options.ts";
 import { Backoff, now, type Semaphore, sleep, stopwatch } from "./time.ts";
 
@@ -57,6 +58,16 @@ export const silenceMsBefore = (deadline: number): number => Math.min(Math.max((
 export const timeoutOf = (cluster: Cluster, { timeoutMs }: CallOptions): number =>
   timeoutMs === undefined ? cluster.timeoutMs : checkedMs("timeoutMs", timeoutMs);
 
+export function kindOf(operations: readonly ValidOperation[], idempotencyKey?: string): Plan["kind"] {
+  if (!operations.some(({ isWrite }) => isWrite)) return "read";
+  return idempotencyKey === undefined ? "write" : "idempotent write";
+}
+
+export function orThrow<T>(outcome: T | Failure): T {
+  if (outcome instanceof Failure) throw errorOf({ failure: outcome });
+  return outcome;
+}
+
 /** Sends a request until it has a result, by the rules that ../../cases.json has for all clients. */
 export class Call {
   /** After this time without an answer, a call that may be repeated goes to another node. */
@@ -69,7 +80,7 @@ export class Call {
   readonly #target: Target;
   readonly #cluster: Cluster;
   readonly #plan: Plan;
-  readonly #timeoutMs: number;
+
   readonly #retryAfters: RetryAfters;
   readonly #pauses = new Backoff();
   #deadline: number;
@@ -89,8 +100,8 @@ export class Call {
     this.#target = target;
     this.#cluster = target.cluster;
     this.#plan = plan;
-    this.#timeoutMs = timeoutOf(target.cluster, plan);
-    this.#deadline = plan.deadline ?? now() + this.#timeoutMs;
+
+    this.#deadline = plan.deadline ?? now() + timeoutOf(target.cluster, plan);
     this.#retryAfters = plan.retryAfters ?? new Map();
     this.silenceMs = silenceMsBefore(this.#deadline);
     this.#places = plan.isForLock || plan.wait ? undefined : target.cluster.places;
@@ -114,9 +125,7 @@ export class Call {
 
   /** As `run`, but throws every failure. */
   async succeed<T>(request: Request<T>): Promise<T> {
-    const outcome = await this.run(request);
-    if (outcome instanceof Failure) throw errorOf({ failure: outcome });
-    return outcome;
+    return orThrow(await this.run(request));
   }
 
   /** Calls a function that makes an attempt and sets `inDoubt`, until it returns no failure or the call gives up. */

@@ -3,7 +3,7 @@ import https from "node:https";
 import { BatchSize } from "./batch-size.ts";
 import type { Config } from "./config.ts";
 import { Connections } from "./connections.ts";
-import { Credential, parseToken } from "./credentials.ts";
+import { Credential, parseCertificates, parseToken } from "./credentials.ts";
 import { type Endpoint, Endpoints } from "./endpoints.ts";
 import { KvorumError, type Stop } from "./errors.ts";
 import { Exchange, type Limits, type Request } from "./exchange.ts";
@@ -43,7 +43,8 @@ export class Cluster {
   keepsTtls = false;
 
   readonly #connections = new Map<Endpoint, Connections>();
-  readonly #config: Config;
+  readonly #connect: (endpoint: Endpoint) => Connections;
+
   readonly #headers: () => Headers;
   readonly #idleWriters: Writer[] = [];
   readonly #closing = new AbortController();
@@ -54,9 +55,12 @@ export class Cluster {
     if (!Number.isInteger(maxCalls) || maxCalls < 1) throw new KvorumError("rejected", "maxCalls must be at least 1");
     // Without TLS the token would travel in the clear, although the application has named a CA.
     const wantsTls = config.ca || config.caFile || config.tlsName || config.agent instanceof https.Agent;
-    this.#config = { ...config };
+
     this.endpoints = new Endpoints(config.endpoints, wantsTls ? "https" : "http");
-    this.endpoints.all.forEach((endpoint) => this.#connectionsTo(endpoint)); // A bad CA fails here, and not in a call.
+    const usesTls = this.endpoints.all.some(({ url }) => url.protocol === "https:");
+    const ca = usesTls ? new Credential("the CA", config.caFile, config.ca, parseCertificates) : undefined;
+    const { agent, tlsName } = config;
+    this.#connect = (endpoint) => new Connections(endpoint, { agent, tlsName }, ca);
     this.token = new Credential("the token", config.tokenFile, config.token, parseToken);
     this.#headers = commonHeaders(config.headers);
     this.timeoutMs = checkedMs("timeoutMs", timeoutMs);
@@ -79,7 +83,7 @@ export class Cluster {
   }
 
   #connectionsTo(endpoint: Endpoint): Connections {
-    return this.#connections.getOrInsertComputed(endpoint, () => new Connections(endpoint, this.#config));
+    return this.#connections.getOrInsertComputed(endpoint, this.#connect);
   }
 
   /** A shard keeps a record for each writer, so the one that was returned last is lent first. */

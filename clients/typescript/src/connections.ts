@@ -4,7 +4,7 @@ import https from "node:https";
 import { isIP, type LookupFunction } from "node:net";
 import tls from "node:tls";
 import type { Config } from "./config.ts";
-import { Credential, parseCertificates } from "./credentials.ts";
+import type { Credential } from "./credentials.ts";
 import { AVOID_SILENT_MS, type Endpoint } from "./endpoints.ts";
 import type { Headers } from "./headers.ts";
 import { now } from "./time.ts";
@@ -22,7 +22,7 @@ export class Connections {
   /** When each address of the endpoint's name has last failed. */
   readonly #failedAt = new Map<string, number>();
 
-  constructor({ url }: Endpoint, { agent, ca, caFile, tlsName }: Config) {
+  constructor({ url }: Endpoint, { agent, tlsName }: Config, ca: Credential | undefined) {
     const isSecure = url.protocol === "https:";
     const identity: https.AgentOptions = tlsName
       ? {
@@ -33,7 +33,7 @@ export class Connections {
     this.#protocol = isSecure ? https : http;
     this.#agent = agent ?? new this.#protocol.Agent({ keepAlive: true, timeout: IDLE_MS_MAX, ...identity });
     if (!agent) this.#agent.on("free", (socket: object) => this.#freedAt.set(socket, now()));
-    this.#ca = isSecure ? new Credential("the CA", caFile, ca, parseCertificates) : undefined;
+    this.#ca = isSecure ? ca : undefined;
     this.#basePath = url.pathname.replace(/\/+$/, "");
     const host = url.hostname.replace(/^\[|\]$/g, "");
     this.#options = { agent: this.#agent, host, port: url.port, lookup: this.#lookUp, autoSelectFamily: true };

@@ -1,9 +1,10 @@
 import { listOf, sendAtomic, sendBatch } from "./batch.ts";
 
+import { orThrow } from "./call.ts";
 import type { Cluster } from "./cluster.ts";
 import { type Data, Entry } from "./entry.ts";
-import { checkNames, errorOf, hasCode, KvorumError } from "./errors.ts";
-import { Failure } from "./failure.ts";
+import { checkNames, hasCode, KvorumError } from "./errors.ts";
+import type { Failure } from "./failure.ts";
 import { type LockOptions, LockWaiter } from "./lock-waiter.ts";
 import type { Lock } from "./lock.ts";
 import { KINDS, ValidOperation } from "./operation.ts";
@@ -60,7 +61,7 @@ export class Keyspace {
 
   /** Returns the key's new ETag. */
   async put(key: Data, value: Data, options: PutOptions = {}): Promise<bigint> {
-    return entryOrError(await this.#send("put", key, { value }, options)).etag;
+    return orThrow(await this.#send("put", key, { value }, options)).etag;
   }
 
   /** Returns false if there was no such key. */
@@ -75,7 +76,7 @@ export class Keyspace {
 
   /** Adds to a counter, and returns the sum. A missing key counts as 0. */
   async add(key: Data, by: bigint | number, options: AddOptions = {}): Promise<bigint> {
-    return entryOrError(await this.#send("add", key, { by }, options)).counter;
+    return orThrow(await this.#send("add", key, { by }, options)).counter;
   }
 
   /** Reads a key and gives it a new TTL, in one request. Returns undefined if there is no such key. */
@@ -184,9 +185,4 @@ export class Keyspace {
     checkNames(options, OPTIONS[op], op);
     return sendSingle(this.#target, new ValidOperation(op, key, { ...options, ...given }), options);
   }
-}
-
-function entryOrError(outcome: Entry | Failure): Entry {
-  if (outcome instanceof Failure) throw errorOf({ failure: outcome });
-  return outcome;
 }

@@ -1,5 +1,5 @@
 import { type Answer, entryOf, type Row } from "./answer.ts";
-import { Call, type Plan, type Target } from "./call.ts";
+import { Call, kindOf, orThrow, type Plan, type Target } from "./call.ts";
 import type { Entry } from "./entry.ts";
 import { type Ending, errorOf } from "./errors.ts";
 import type { Request } from "./exchange.ts";
@@ -65,7 +65,7 @@ export class Part<L extends Line> {
 
   /** If any line is a write, all must have different keys. */
   constructor(target: Target, lines: readonly L[], plan: Omit<Plan, "kind">) {
-    this.call = new Call(target, { ...plan, kind: lines.some((line) => line.operation.isWrite) ? "write" : "read" });
+    this.call = new Call(target, { ...plan, kind: kindOf(lines.map((line) => line.operation)) });
     this.#target = target;
     this.#lines = lines;
   }
@@ -120,7 +120,5 @@ export class Part<L extends Line> {
 
 /** Turns a missing key into undefined, and throws any other failure. */
 export function entryOrMissing<T>(outcome: T | Failure): T | undefined {
-  if (!(outcome instanceof Failure)) return outcome;
-  if (outcome.type === "key-not-found") return undefined;
-  throw errorOf({ failure: outcome });
+  return outcome instanceof Failure && outcome.type === "key-not-found" ? undefined : orThrow(outcome);
 }

@@ -1,5 +1,5 @@
-import { Call, type KeyWait, type Target, timeoutOf } from "./call.ts";
-import { idempotencyHeader, kindOf } from "./batch.ts";
+import { Call, type KeyWait, kindOf, type Target, timeoutOf } from "./call.ts";
+import { idempotencyHeader } from "./batch.ts";
 import type { Cluster } from "./cluster.ts";
 import { Entry } from "./entry.ts";
 import { Failure } from "./failure.ts";
@@ -40,7 +40,7 @@ export function sendSingle(
     const query = operation.isWrite ? queryOf({ w: replicas }) : readQuery(options);
     const request = operation.toRequest(target.name, query, idempotencyHeader(idempotencyKey));
     const leader = consistency === "stale" ? undefined : lane.leader;
-    const plan = { kind: kindOf([operation], options), key: operation.key, leader, signal, explain, timeoutMs };
+    const plan = { kind: kindOf([operation], idempotencyKey), key: operation.key, leader, signal, explain, timeoutMs };
     if (waitMs === undefined) return new Call(target, { ...plan, deadline }).run(request);
     if (!(waitMs > 0)) throw invalid(operation.key, "waitMs must be above 0");
     const send = (wait: KeyWait): Promise<Entry | Failure> => new Call(target, { ...plan, wait }).run(request);

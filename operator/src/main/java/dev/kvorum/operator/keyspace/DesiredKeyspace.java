@@ -36,7 +36,8 @@ record DesiredKeyspace(String name, KeyspaceSettings body) {
             Optional.ofNullable(spec.mode()).map(mode -> mode.text()),
             Optional.ofNullable(spec.engine()).map(engine -> engine.text()),
             Optional.ofNullable(spec.replicationFactor()).filter(_ -> isSized),
-            Optional.ofNullable(spec.logWrites())));
+            Optional.ofNullable(spec.logWrites()),
+            Optional.empty()));
   }
 
   /** Whether a keyspace has all of these settings, or is on its way there. */

@@ -22,7 +22,8 @@ public final class AdminBodies {
       Optional<String> mode,
       Optional<String> engine,
       Optional<Integer> replicationFactor,
-      Optional<Boolean> logWrites) {
+      Optional<Boolean> logWrites,
+      Optional<Boolean> readOnly) {
     /** Those that a backup has. */
     public KeyspaceSettings(
         Optional<Integer> shards,
@@ -42,6 +43,7 @@ public final class AdminBodies {
           mode,
           engine,
           replicationFactor,
+          Optional.empty(),
           Optional.empty());
     }
 
@@ -77,13 +79,17 @@ public final class AdminBodies {
   public record CutScope(
       List<String> keyspaces, Optional<Boolean> leaderless, Optional<Boolean> incremental) {}
 
+  /**
+   * @param live whether the rows come from a cut that a running cluster has just made
+   */
   public record RestoreTarget(
       String name,
       boolean replace,
       long atMillis,
       long highestVersion,
       KeyspaceSettings settings,
-      Optional<Conditions> conditions) {}
+      Optional<Conditions> conditions,
+      Optional<Boolean> live) {}
 
   /**
    * @param replaces the id of a keyspace

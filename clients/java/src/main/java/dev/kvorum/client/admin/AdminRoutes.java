@@ -216,6 +216,8 @@ public final class AdminRoutes {
       route("POST /admin/restores", ALL, RestoreTarget.class, KeyspaceInfo.class, "phase");
   public static final AdminRoute<byte[], Void> LOAD_ROWS =
       route("POST /admin/restores/{id}/rows", ALL, byte[].class, Void.class);
+  public static final AdminRoute<Void, ResourceId> RENEW_RESTORE =
+      route("POST /admin/restores/{id}/renew", ALL, Void.class, ResourceId.class, "id");
   public static final AdminRoute<Void, KeyspaceInfo> FINISH_RESTORE =
       route("POST /admin/restores/{id}/finish", ALL, Void.class, KeyspaceInfo.class, "phase")
           .withParameters("run");

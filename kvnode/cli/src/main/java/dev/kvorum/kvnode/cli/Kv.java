@@ -12,6 +12,7 @@ import dev.kvorum.kvnode.cli.admin.Top;
 import dev.kvorum.kvnode.cli.admin.Upgrade;
 import dev.kvorum.kvnode.cli.admin.Users;
 import dev.kvorum.kvnode.cli.backup.Backup;
+import dev.kvorum.kvnode.cli.backup.KeyspacesCopy;
 import dev.kvorum.kvnode.cli.bench.Bench;
 import dev.kvorum.kvnode.cli.bulk.Import;
 import dev.kvorum.kvnode.cli.console.Console;
@@ -146,7 +147,11 @@ public final class Kv extends VerbGroup {
     verbs.put("nodes", () -> Nodes.commandLine(commandEnvironment));
     verbs.put("shards", () -> Shards.commandLine(commandEnvironment));
     verbs.put("leaders", () -> Leaders.commandLine(commandEnvironment));
-    verbs.put("keyspaces", () -> Keyspaces.commandLine(commandEnvironment));
+    verbs.put(
+        "keyspaces",
+        () ->
+            Keyspaces.commandLine(commandEnvironment)
+                .addSubcommand(new KeyspacesCopy(commandEnvironment)));
     verbs.put("users", () -> Users.commandLine(commandEnvironment));
     verbs.put("tokens", () -> Tokens.commandLine(commandEnvironment));
     verbs.put("operations", () -> new Operations(commandEnvironment));

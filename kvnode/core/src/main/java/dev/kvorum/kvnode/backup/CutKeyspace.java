@@ -55,6 +55,11 @@ public record CutKeyspace(
     return historyMillis > 0 && !historyKeeps.equals("keys");
   }
 
+  /** No row has a higher version, unless the keyspace is leaderless. */
+  public long highestVersion() {
+    return shards.stream().mapToLong(CutShard::version).max().orElse(0);
+  }
+
   /** How far each hash has come. */
   public List<WatchPosition> positions() {
     return shards.stream()

@@ -124,6 +124,14 @@ public final class KeyspaceRequests {
         found -> found.settings().historyKeeps() == keeps);
   }
 
+  /** Lets a keyspace refuse or take writes, and waits for a moment until all shards do. */
+  public AdminRequestOutcome setReadOnly(long keyspace, boolean readOnly) {
+    return configure(
+        keyspace,
+        new KeyspaceCommand.SetReadOnly(keyspace, readOnly),
+        found -> found.settings().readOnly() == readOnly);
+  }
+
   private AdminRequestOutcome configure(
       long keyspace, KeyspaceCommand command, Predicate<Keyspace> isChanged) {
     AdminRequestOutcome outcome = change(keyspace, command, isChanged);

@@ -11,6 +11,8 @@ import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.meta.RestoreGuard;
 import dev.kvorum.kvnode.meta.RestoreGuardCommand;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.text.TimeText;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,6 +30,9 @@ public record RestoreCheck(ViewedReports reports, long nowMillis) {
 
   /** Dozens of like sentences would be unreadable, and too long for a pod's termination message. */
   private static final int REASONS_MAX = 3;
+
+  /** The dates of two clusters may differ so much. The deadlines of copied keys are dates. */
+  public static final Duration DATE_DIFFERENCE_MAX = Duration.ofMinutes(1);
 
   private record Refused(String keyspace, RequestRefusal refusal) {}
 
@@ -89,7 +94,7 @@ public record RestoreCheck(ViewedReports reports, long nowMillis) {
 
   /** All reasons but the lack of room. */
   Optional<RequestRefusal> begin(ClusterState state, RestoreRequests.Plan plan) {
-    return clockBehind(plan.backup().atMillis(), nowMillis)
+    return wrongDate(plan.backup())
         .or(() -> impossibleVersion(plan.backup()))
         .or(() -> plan.conditions().flatMap(own -> own.refusalToBegin(state, plan.name())))
         .or(
@@ -98,6 +103,21 @@ public record RestoreCheck(ViewedReports reports, long nowMillis) {
                     ? KeyspaceValidation.otherMode(state, plan.name(), plan.keyspace().mode())
                     : KeyspaceValidation.nameTaken(state, plan.name()))
         .or(() -> plan.fills() ? written(state, plan.name()) : Optional.empty());
+  }
+
+  private Optional<RequestRefusal> wrongDate(RestoreRequests.Source source) {
+    return source.isLive()
+        ? datesDiffer(source.atMillis(), nowMillis).map(RequestRefusal::conflict)
+        : clockBehind(source.atMillis(), nowMillis);
+  }
+
+  /** Why this cluster can't take keys from another one, given the date of each at one moment. */
+  public static Optional<String> datesDiffer(long sourceMillis, long ownMillis) {
+    return Math.abs(sourceMillis - ownMillis) > DATE_DIFFERENCE_MAX.toMillis()
+        ? Optional.of(
+            "the source's date is %s and this cluster's %s, so keys would expire at the wrong time: correct the wrong clocks"
+                .formatted(TimeText.date(sourceMillis), TimeText.date(ownMillis)))
+        : Optional.empty();
   }
 
   /**

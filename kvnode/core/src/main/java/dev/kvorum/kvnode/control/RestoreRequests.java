@@ -1,5 +1,6 @@
 package dev.kvorum.kvnode.control;
 
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
@@ -11,6 +12,7 @@ import dev.kvorum.kvnode.meta.RestoreCommand;
 import dev.kvorum.kvnode.meta.RestoreConditions;
 import dev.kvorum.kvnode.meta.RestoreGuard;
 import dev.kvorum.kvnode.meta.RestoreGuardCommand;
+import dev.kvorum.kvnode.meta.RestoreLeaseCommand;
 import dev.kvorum.kvnode.meta.RestoreRecordCommand;
 import java.util.List;
 import java.util.Optional;
@@ -26,8 +28,13 @@ public final class RestoreRequests {
     this.control = control;
   }
 
-  /** The backup that is restored. */
-  public record Source(long atMillis, long highestVersion) {
+  /**
+   * The backup that is restored.
+   *
+   * @param isLive whether it is a cut that a running cluster has just made. Its client then renews
+   *     a lease
+   */
+  public record Source(long atMillis, long highestVersion, boolean isLive) {
 
     /** The backup's keyspace may have gone on up to this version (safety rule B7). */
     long versionReachedBy(long nowMillis) {
@@ -84,7 +91,25 @@ public final class RestoreRequests {
             plan.name(),
             plan.keyspace(),
             state -> control.dateConflict().or(() -> check.begin(state, plan)),
-            plan::command);
+            create ->
+                plan.backup().isLive() && hasLeases()
+                    ? new RestoreLeaseCommand.Begin(plan.command(create), create.atMillis())
+                    : plan.command(create));
+  }
+
+  /** Keeps the keyspace of a copy for another {@link RestoreLeaseCommand#LEASE}. */
+  public AdminRequestOutcome renew(long keyspace) {
+    return hasLeases()
+        ? control.submit(
+            new ClusterControl.AdminRequest(
+                _ -> Optional.empty(),
+                _ -> new RestoreLeaseCommand.Renew(keyspace, control.checkedMillis()),
+                (_, now) -> Optional.of(new AdminRequestOutcome.Done(now))))
+        : new AdminRequestOutcome.Done(control.state().orElseThrow());
+  }
+
+  private boolean hasLeases() {
+    return control.state().orElseThrow().level() >= FeatureLevel.LEASED_RESTORES;
   }
 
   /** Starts a run of a recorded restore. */

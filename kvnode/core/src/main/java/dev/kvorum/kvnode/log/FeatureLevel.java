@@ -22,6 +22,12 @@ public final class FeatureLevel {
   /** Ranges that each shard deletes by itself. */
   public static final int DELETIONS_IN_SHARDS = 8;
 
+  /** Keyspaces that refuse writes. */
+  public static final int READ_ONLY = 8;
+
+  /** Restores that delete themselves when their client is gone. */
+  public static final int LEASED_RESTORES = 8;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 8;
 

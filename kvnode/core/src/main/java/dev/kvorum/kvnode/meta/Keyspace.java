@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.meta;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.json.OmittedIfDefault;
 import dev.kvorum.kvnode.meta.shards.ShardSettings;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -23,6 +24,8 @@ import java.util.regex.Pattern;
  * @param awaitsName whether it takes its {@link #plainName} as soon as the keyspace that has it is
  *     closed
  * @param logWrites whether nodes log the writes that clients send them
+ * @param leaseEndMillis while it is copied from a running cluster: the date after which the client
+ *     of that copy counts as gone; otherwise 0
  */
 public record Keyspace(
     String name,
@@ -37,7 +40,8 @@ public record Keyspace(
     @OmittedIfDefault long hoursLeft,
     @OmittedIfDefault KeyspaceMode mode,
     @OmittedIfDefault boolean awaitsName,
-    @OmittedIfDefault boolean logWrites) {
+    @OmittedIfDefault boolean logWrites,
+    @OmittedIfDefault long leaseEndMillis) {
   /** The id of the keyspace that the cluster was formed with. */
   public static final long FIRST = 0;
 
@@ -48,6 +52,34 @@ public record Keyspace(
   private static final char DROPPED = '~';
   private static final char REPLACING = '+';
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,62}");
+
+  /** A new keyspace. */
+  public Keyspace(
+      String name,
+      EngineKind engine,
+      int replicationFactor,
+      int shardsWanted,
+      long id,
+      long createdAtMillis,
+      ShardSettings settings,
+      long quotaBytes,
+      KeyspaceMode mode) {
+    this(
+        name,
+        engine,
+        replicationFactor,
+        shardsWanted,
+        id,
+        createdAtMillis,
+        settings,
+        quotaBytes,
+        false,
+        0,
+        mode,
+        false,
+        false,
+        0);
+  }
 
   /** The keyspace that a cluster is formed with. */
   public static Keyspace first(String name, EngineKind engine, int replicationFactor, int shards) {
@@ -60,11 +92,7 @@ public record Keyspace(
         0,
         ShardSettings.INITIAL,
         0,
-        false,
-        0,
-        KeyspaceMode.RAFT,
-        false,
-        false);
+        KeyspaceMode.RAFT);
   }
 
   /** Whether a keyspace may get this name. It is never a number, so that paths may have either. */
@@ -105,86 +133,106 @@ public record Keyspace(
     return plainName() + REPLACING + id;
   }
 
-  Keyspace wanting(int shards) {
-    return changed(name, shards, settings, quotaBytes, full, hoursLeft);
-  }
-
-  Keyspace named(String other) {
-    return changed(other, shardsWanted, settings, quotaBytes, full, hoursLeft);
-  }
-
-  Keyspace with(ShardSettings other) {
-    return changed(name, shardsWanted, other, quotaBytes, full, hoursLeft);
-  }
-
   /** A dropped keyspace keeps its quota for an undrop, but takes no puts anyway. */
   public boolean hasQuotaInEffect() {
     return quotaBytes > 0 && !isDropped();
   }
 
+  /** Whether it is being copied by a client that has not renewed its lease in time. */
+  public boolean isAbandonedAt(long nowMillis) {
+    return takesRows() && leaseEndMillis != 0 && nowMillis > leaseEndMillis;
+  }
+
+  Keyspace wanting(int shards) {
+    return change(copy -> copy.shardsWanted = shards);
+  }
+
+  Keyspace named(String other) {
+    return change(copy -> copy.name = other);
+  }
+
+  Keyspace with(ShardSettings other) {
+    return change(copy -> copy.settings = other);
+  }
+
   Keyspace withQuota(long bytes, boolean reached) {
-    return changed(name, shardsWanted, settings, bytes, reached, hoursLeft);
+    return change(
+        copy -> {
+          copy.quotaBytes = bytes;
+          copy.full = reached;
+        });
   }
 
   Keyspace keptFor(long hours) {
-    return changed(name, shardsWanted, settings, quotaBytes, full, hours);
+    return change(copy -> copy.hoursLeft = hours);
   }
 
   Keyspace withReplicationFactor(int replicas) {
-    return changed(replicas, awaitsName, logWrites);
+    return change(copy -> copy.replicationFactor = replicas);
   }
 
   Keyspace awaitingName(boolean awaits) {
-    return changed(replicationFactor, awaits, logWrites);
+    return change(copy -> copy.awaitsName = awaits);
   }
 
   Keyspace loggingWrites(boolean logs) {
-    return changed(replicationFactor, awaitsName, logs);
+    return change(copy -> copy.logWrites = logs);
   }
 
-  private Keyspace changed(int replicas, boolean awaits, boolean logs) {
-    return new Keyspace(
-        name,
-        engine,
-        replicas,
-        shardsWanted,
-        id,
-        createdAtMillis,
-        settings,
-        quotaBytes,
-        full,
-        hoursLeft,
-        mode,
-        awaits,
-        logs);
+  Keyspace leasedUntil(long millis) {
+    return change(copy -> copy.leaseEndMillis = millis);
   }
 
   /** The keyspace when it is opened: its writes get versions above this one. */
   Keyspace openedAbove(long version) {
-    return with(settings.openAbove(version)).keptFor(0).awaitingName(false);
+    return with(settings.openAbove(version)).keptFor(0).awaitingName(false).leasedUntil(0);
   }
 
   /** Its engine, its id and its mode stay for ever. */
-  private Keyspace changed(
-      String newName,
-      int newShardsWanted,
-      ShardSettings newSettings,
-      long newQuotaBytes,
-      boolean isFull,
-      long newHoursLeft) {
+  private Keyspace change(Consumer<Copy> setter) {
+    var copy = new Copy(this);
+    setter.accept(copy);
     return new Keyspace(
-        newName,
+        copy.name,
         engine,
-        replicationFactor,
-        newShardsWanted,
+        copy.replicationFactor,
+        copy.shardsWanted,
         id,
         createdAtMillis,
-        newSettings,
-        newQuotaBytes,
-        isFull,
-        newHoursLeft,
+        copy.settings,
+        copy.quotaBytes,
+        copy.full,
+        copy.hoursLeft,
         mode,
-        awaitsName,
-        logWrites);
+        copy.awaitsName,
+        copy.logWrites,
+        copy.leaseEndMillis);
+  }
+
+  /** The members that may change. */
+  private static final class Copy {
+    private String name;
+    private int replicationFactor;
+    private int shardsWanted;
+    private ShardSettings settings;
+    private long quotaBytes;
+    private boolean full;
+    private long hoursLeft;
+    private boolean awaitsName;
+    private boolean logWrites;
+    private long leaseEndMillis;
+
+    Copy(Keyspace keyspace) {
+      name = keyspace.name;
+      replicationFactor = keyspace.replicationFactor;
+      shardsWanted = keyspace.shardsWanted;
+      settings = keyspace.settings;
+      quotaBytes = keyspace.quotaBytes;
+      full = keyspace.full;
+      hoursLeft = keyspace.hoursLeft;
+      awaitsName = keyspace.awaitsName;
+      logWrites = keyspace.logWrites;
+      leaseEndMillis = keyspace.leaseEndMillis;
+    }
   }
 }

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.meta;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import dev.kvorum.kvnode.engine.EngineKind;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.json.NodeIdJson;
 import dev.kvorum.kvnode.meta.json.OmittedIfDefault;
 import dev.kvorum.kvnode.meta.shards.HashRange;
@@ -108,11 +109,7 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
                   new ShardSettings(
                       defaultTtlMillis, false, next.version(), historyMillis, historyKeeps, false),
                   quotaBytes,
-                  false,
-                  0,
-                  mode,
-                  false,
-                  false));
+                  mode));
       ClusterState after = before.with(keyspace).with(next);
       if (keyspace.isLeaderless()) {
         after = after.withNodeNumbers();
@@ -186,6 +183,20 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
     @Override
     public ClusterState applyUnversioned(ClusterState before) {
       return changeOpen(before, keyspace, found -> found.loggingWrites(logWrites));
+    }
+  }
+
+  /** Lets the shards of a keyspace refuse writes, or take them again. */
+  record SetReadOnly(long keyspace, boolean readOnly) implements KeyspaceCommand {
+    @Override
+    public int featureLevel() {
+      return FeatureLevel.READ_ONLY;
+    }
+
+    @Override
+    public ClusterState applyUnversioned(ClusterState before) {
+      return changeOpen(
+          before, keyspace, found -> found.with(found.settings().withReadOnly(readOnly)));
     }
   }
 

@@ -44,7 +44,7 @@ public final class KeyspaceValidation {
   private static Optional<RequestRefusal> fixedReplicas(ClusterState state, Keyspace keyspace) {
     if (keyspace.isLeaderless()) {
       return refuseAsConflict(
-          "the replication factor of a leaderless keyspace can't change: make another keyspace, and copy by 'kv export' and 'kv import'");
+          "the replication factor of a leaderless keyspace can't change: 'kv keyspaces copy' makes a copy with another one");
     }
     return state.isFounding(keyspace.name())
         ? refuseAsConflict("it is being made: try again in a moment")

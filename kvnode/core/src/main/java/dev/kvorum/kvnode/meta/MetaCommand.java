@@ -56,6 +56,7 @@ import java.util.Optional;
   @JsonSubTypes.Type(
       value = KeyspaceCommand.SetReplicationFactor.class,
       name = "set-replication-factor"),
+  @JsonSubTypes.Type(value = KeyspaceCommand.SetReadOnly.class, name = "set-read-only"),
   @JsonSubTypes.Type(value = KeyspaceCommand.Drop.class, name = "drop-keyspace"),
   @JsonSubTypes.Type(value = KeyspaceCommand.Undrop.class, name = "undrop-keyspace"),
   @JsonSubTypes.Type(value = KeyspaceStep.Configure.class, name = "configure-shards"),
@@ -76,6 +77,9 @@ import java.util.Optional;
   @JsonSubTypes.Type(value = RestoreGuardCommand.Begin.class, name = "begin-guarded-restore"),
   @JsonSubTypes.Type(value = RestoreGuardCommand.Confirm.class, name = "confirm-unwritten"),
   @JsonSubTypes.Type(value = RestoreGuardCommand.Reopen.class, name = "reopen-keyspace"),
+  @JsonSubTypes.Type(value = RestoreLeaseCommand.Begin.class, name = "begin-leased-restore"),
+  @JsonSubTypes.Type(value = RestoreLeaseCommand.Renew.class, name = "renew-restore"),
+  @JsonSubTypes.Type(value = RestoreLeaseCommand.Abandon.class, name = "abandon-restore"),
   @JsonSubTypes.Type(value = RestoreRecordCommand.Start.class, name = "start-restore-run"),
   @JsonSubTypes.Type(value = RestoreRecordCommand.Progress.class, name = "restore-progressed"),
   @JsonSubTypes.Type(value = RestoreRecordCommand.Fail.class, name = "restore-failed"),
@@ -138,6 +142,7 @@ public sealed interface MetaCommand {
           ChooseSurvivors,
           RestoreCommand,
           RestoreGuardCommand,
+          RestoreLeaseCommand,
           RestoreRecordCommand,
           UserCommand,
           ComparisonCommand {

@@ -32,7 +32,8 @@ class DroppedKeyspaceTimerTest {
             hoursLeft,
             KeyspaceMode.RAFT,
             false,
-            false),
+            false,
+            0),
         new Keyspace(
             "b",
             EngineKind.MEMORY,
@@ -46,7 +47,8 @@ class DroppedKeyspaceTimerTest {
             hoursLeft,
             KeyspaceMode.RAFT,
             false,
-            false));
+            false,
+            0));
   }
 
   @Test

@@ -59,8 +59,11 @@ final class KeyspaceOptions {
   }
 
   KeyspaceSettings with(
-      Optional<String> mode, Optional<String> engine, Optional<Integer> replicas) {
+      Optional<String> mode,
+      Optional<String> engine,
+      Optional<Integer> replicas,
+      Optional<Boolean> readOnly) {
     return new KeyspaceSettings(
-        shards, ttl, history, historyKeeps, quota, mode, engine, replicas, logWrites);
+        shards, ttl, history, historyKeeps, quota, mode, engine, replicas, logWrites, readOnly);
   }
 }

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "keyspaces",
     description = {
-      "Show, make, change and drop keyspaces.",
+      "Show, make, change, copy and drop keyspaces.",
       "",
       "A keyspace has keys and settings of its own. 'default' always exists; --keyspace names"
           + " another one to get, put, scan and the other verbs."
@@ -19,6 +19,7 @@ import picocli.CommandLine.Command;
       "  kv keyspaces list",
       "  kv keyspaces create sessions --ttl 30m",
       "  kv keyspaces set sessions --ttl 1h --quota 10Gi",
+      "  kv keyspaces copy orders --as orders-test",
       "  kv keyspaces drop sessions            its data is kept for 7 days",
       "  kv keyspaces undrop 3"
     })

@@ -59,7 +59,7 @@ final class KeyspacesCreate extends AdminCommand implements Runnable {
     AdminClient client = target.newestClient(commandEnvironment);
     AdminAnswer<KeyspaceInfo> made =
         new KeyspaceSender(client, commandEnvironment)
-            .put(name, "If-None-Match", options.with(mode, engine, replicas));
+            .put(name, "If-None-Match", options.with(mode, engine, replicas, Optional.empty()));
     println(made.json(), "keyspace " + name + " is there");
   }
 }

@@ -88,7 +88,8 @@ final class KeyspacesList extends AdminCommand implements Runnable {
     String phase = keyspace.phase();
     return switch (phase) {
       case "dropped" -> "dropped, deleted in " + keyspace.deletedInHours().orElse(0L) + " h";
-      case "active" -> keyspace.full().orElse(false) ? "full" : phase;
+      case "active" ->
+          keyspace.readOnly() ? "read-only" : keyspace.full().orElse(false) ? "full" : phase;
       default -> phase;
     };
   }

@@ -23,6 +23,7 @@ import picocli.CommandLine.Parameters;
       "  kv keyspaces set sessions --ttl 1h    for keys that are written from now on",
       "  kv keyspaces set orders --quota 10Gi --shards 8",
       "  kv keyspaces set orders --replicas 5    waits until all shards have them",
+      "  kv keyspaces set orders --read-only    returns when no shard takes writes any more",
       "  kv keyspaces set default --history 1h    for 'kv watch'"
     })
 final class KeyspacesSet extends AdminCommand implements Callable<Integer> {
@@ -36,6 +37,14 @@ final class KeyspacesSet extends AdminCommand implements Callable<Integer> {
       description = "Replicas of each shard, an odd number. Not for leaderless keyspaces.")
   private Optional<Integer> replicas = Optional.empty();
 
+  @Option(
+      names = "--read-only",
+      description = "Refuse all writes. Reads go on, and keys still expire.")
+  private boolean isReadOnly;
+
+  @Option(names = "--writable", description = "Take writes again.")
+  private boolean isWritable;
+
   @Mixin private KeyspaceOptions options;
   @Mixin private WaitingCommand waitingCommand;
 
@@ -45,11 +54,11 @@ final class KeyspacesSet extends AdminCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    KeyspaceSettings body = options.with(Optional.empty(), Optional.empty(), replicas);
+    KeyspaceSettings body = options.with(Optional.empty(), Optional.empty(), replicas, readOnly());
     if (AdminJson.write(body).isEmpty()) {
       throw CommandFailedException.usage(
           "there is nothing to set",
-          "Give --shards, --replicas, --ttl, --history, --history-keeps, --quota or --log-writes.");
+          "Give --shards, --replicas, --ttl, --history, --history-keeps, --quota, --log-writes, --read-only or --writable.");
     }
     AdminClient client = target.client(commandEnvironment);
     ClusterInfo cluster = client.clusterInfo();
@@ -69,5 +78,12 @@ final class KeyspacesSet extends AdminCommand implements Callable<Integer> {
     String text = "keyspace " + name + (isPending ? " is being changed" : " is changed");
     println(changed, text);
     return ExitCode.OK.number();
+  }
+
+  private Optional<Boolean> readOnly() {
+    if (isReadOnly && isWritable) {
+      throw CommandFailedException.usage("--read-only doesn't go with --writable", "");
+    }
+    return isReadOnly || isWritable ? Optional.of(isReadOnly) : Optional.empty();
   }
 }

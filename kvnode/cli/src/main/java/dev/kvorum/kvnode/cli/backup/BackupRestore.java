@@ -13,7 +13,6 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.Output;
 import dev.kvorum.kvnode.meta.ClusterState;
-import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.RestoreRun;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -79,7 +78,7 @@ final class BackupRestore implements Runnable {
           "Let the cluster record the restore. The same command then goes on after a kill, and never restores a keyspace twice.")
   private Optional<String> record = Optional.empty();
 
-  @Mixin private RestoreOptions options;
+  @Mixin private RestoreOptions.OfBackup options;
   @Mixin private PrefixOptions prefix;
   @Mixin private LossOptions loss;
 
@@ -176,11 +175,6 @@ final class BackupRestore implements Runnable {
           "name either the ID of a backup or a time by --before",
           "'kv backup list' shows the ids; 'latest' is the newest.");
     }
-    String name = options.name(oneKeyspace());
-    if (!Keyspace.isName(name)) {
-      throw CommandFailedException.usage(
-          "'" + name + "' is no name", "A keyspace's name " + Keyspace.NAME_FORM);
-    }
     if (prefix.copy().isPresent() && (isAll || record.isPresent() || options.isForNewKeyspace())) {
       throw CommandFailedException.usage(
           "--prefix copies keys into one keyspace that exists",
@@ -202,7 +196,7 @@ final class BackupRestore implements Runnable {
     if (loss.isLost() && (isAll || !options.replacesAny())) {
       throw CommandFailedException.usage("--lost is for one keyspace, and needs --replace", "");
     }
-    options.checkUsage();
+    options.checkUsage(oneKeyspace());
   }
 
   private String oneKeyspace() {

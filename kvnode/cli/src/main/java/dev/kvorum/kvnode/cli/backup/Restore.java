@@ -8,27 +8,23 @@ import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.client.admin.KeyspaceList;
 import dev.kvorum.client.call.CallFailedException;
-import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.cli.admin.AdminAnswer;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.ProgressPoller;
-import dev.kvorum.kvnode.cli.shell.RowProgress;
 import dev.kvorum.kvnode.cli.shell.StopAtSignal;
 import dev.kvorum.kvnode.text.TimeText;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * Restores one keyspace: makes a new one, loads its rows, compares the sum of its shards with that
- * of the backup, and only then opens it. After a failure it deletes the new keyspace.
+ * of its source, and only then opens it. After a failure it deletes the new keyspace.
  *
  * @param recorder of a recorded restore
  * @param whenLoaded runs when all rows are checked, before the keyspace is opened
@@ -37,8 +33,6 @@ record Restore(
     BackupClient admin, Optional<RestoreRecorder> recorder, Runnable whenLoaded, PrintStream err) {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-  private static final int SUM_ATTEMPTS = 10;
-  private static final Duration SUM_PAUSE = Duration.ofSeconds(3);
   private static final Duration PHASE_MAX = Duration.ofMinutes(2);
 
   /**
@@ -52,7 +46,7 @@ record Restore(
       Optional<String> replaced,
       Optional<Conditions> conditions,
       boolean acceptsFuture) {
-    RestoreTarget body(RestorePlan plan) {
+    RestoreTarget body(RestoreSource plan) {
       // Leaderless writes take their versions from the key and the clock.
       long highestVersion = plan.keyspace().isLeaderless() ? 0 : plan.highestVersion();
       return new RestoreTarget(
@@ -63,16 +57,19 @@ record Restore(
               : plan.atMillis(),
           highestVersion,
           settings,
-          conditions);
+          conditions,
+          Optional.of(true).filter(_ -> plan.isLive()));
     }
   }
 
   /**
    * @param replaced the id of the keyspace that had the name, and is kept
    */
-  record Result(RestorePlan plan, String name, String id, long rows, Optional<String> replaced) {}
+  record Result<S extends RestoreSource>(
+      S plan, String name, String id, long rows, Optional<String> replaced) {}
 
-  Result run(RestorePlan plan, Destination destination) throws IOException, DamagedBackupException {
+  <S extends RestoreSource> Result<S> run(S plan, Destination destination)
+      throws IOException, DamagedBackupException {
     if (destination.acceptsFuture() && isFromTheFuture(plan)) {
       err.println(
           "the backup is dated %s, in the future: each TTL becomes longer by the time from now until that date"
@@ -87,10 +84,10 @@ record Restore(
               .formatted(destination.name()));
     }
     String id = begin(destination.body(plan));
-    RowChecksum loaded;
+    long rows;
     try (var _ = new StopAtSignal(() -> cancel(id))) {
-      loaded = load(plan, id, awaitPhase(id, "restoring").shards());
-      checkSum(plan, id, loaded);
+      rows =
+          new RowLoader(admin, recorder, err).load(plan, id, awaitPhase(id, "restoring").shards());
       whenLoaded.run();
     } catch (IOException | DamagedBackupException e) {
       cancel(id);
@@ -108,7 +105,7 @@ record Restore(
     } else {
       finish(id);
     }
-    return new Result(plan, destination.name(), id, loaded.rows(), destination.replaced());
+    return new Result<>(plan, destination.name(), id, rows, destination.replaced());
   }
 
   /** Nothing tells a restore that runs from one that was killed. */
@@ -141,56 +138,6 @@ record Restore(
     return BackupFailures.failed(
         "no row was restored, but an empty keyspace may have been made: " + why,
         "Restore again. If there is such a keyspace, that says how to delete it.");
-  }
-
-  private RowChecksum load(RestorePlan plan, String id, int shards)
-      throws IOException, DamagedBackupException {
-    try (var sender = new RowSender(admin, id, shards, plan.progress())) {
-      read(
-          plan,
-          "loaded",
-          err,
-          rows -> {
-            sender.add(rows);
-            recorder.ifPresent(record -> record.loaded(id, sender.committedRows()));
-          });
-      return sender.finish();
-    }
-  }
-
-  static void read(RestorePlan plan, String step, PrintStream err, BackupReader.RowSink sink)
-      throws IOException, DamagedBackupException {
-    RowProgress progress = new RowProgress(err, step).withBytes(plan.progress());
-    plan.read(
-        rows -> {
-          sink.accept(rows);
-          progress.add(rows.size());
-        });
-  }
-
-  private void checkSum(RestorePlan plan, String id, RowChecksum loaded) throws IOException {
-    err.println("comparing the sum of its shards with that of the backup");
-    RowChecksum found = sum(plan, id);
-    if (!found.equals(loaded)) {
-      throw BackupFailures.failed(
-          "the new keyspace has %s, and the backup %s".formatted(found, loaded),
-          "Keep the backup, and try again.");
-    }
-  }
-
-  /** A node that restarts loses its views. That must not cost the rows that are loaded. */
-  private RowChecksum sum(RestorePlan plan, String id) throws IOException {
-    for (int attempt = 1; ; attempt++) {
-      try (ClusterCut cut = ClusterCut.make(admin, List.of(id), Optional.of(Long.MAX_VALUE), err)) {
-        return cut.sum(new RowProgress(err, "compared").withBytes(plan.progress()));
-      } catch (CommandFailedException e) {
-        if (attempt == SUM_ATTEMPTS || e.exitCode() == ExitCode.NOT_FOUND) {
-          throw e;
-        }
-        err.println("comparing again: " + e.getMessage());
-        LockSupport.parkNanos(SUM_PAUSE.toNanos());
-      }
-    }
   }
 
   /** The keyspace stays after any failure: an earlier try of the request may still open it. */
@@ -287,7 +234,7 @@ record Restore(
    * share that clock, so only the user can say that the backup's date is the wrong one. The node
    * then compares its clock with this machine's instead.
    */
-  private static boolean isFromTheFuture(RestorePlan plan) {
+  private static boolean isFromTheFuture(RestoreSource plan) {
     return plan.atMillis() > Instant.now().plus(Catalog.CLOCK_SKEW_MAX).toEpochMilli();
   }
 }

@@ -7,6 +7,7 @@ import dev.kvorum.client.http.DurationText;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.cli.admin.KeyspaceHistory;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.meta.Keyspace;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,13 +17,15 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** The options that say which keyspaces a restore creates, and which ones it may replace. */
-final class RestoreOptions {
+/**
+ * The options that say which keyspaces a restore or a copy creates, and which ones it may replace.
+ */
+sealed class RestoreOptions {
 
   @Option(
       names = "--as",
       paramLabel = "NAME",
-      description = "The keyspace that gets the keys. Default: the name in the backup.")
+      description = "The keyspace that gets the keys. Default: the name of the original.")
   private Optional<String> name = Optional.empty();
 
   @Option(
@@ -40,10 +43,13 @@ final class RestoreOptions {
   @Option(
       names = "--cluster",
       paramLabel = "ID",
-      description = "Restore only if the cluster has this id.")
+      description = "Go on only if the cluster that gets the keys has this id.")
   private Optional<UUID> cluster = Optional.empty();
 
-  @Option(names = "--shards", paramLabel = "N", description = "Default: as in the backup.")
+  @Option(
+      names = "--shards",
+      paramLabel = "N",
+      description = "Default: as many as the original has.")
   private Optional<Integer> shards = Optional.empty();
 
   @Option(
@@ -58,12 +64,31 @@ final class RestoreOptions {
       description = "Replicas of each shard. Default: see below.")
   private Optional<Integer> replicas = Optional.empty();
 
-  @Option(
-      names = "--wrong-date",
-      description = "Accept a backup that was made under a date in the future.")
-  private boolean acceptsFuture;
+  /** Those of a restore from a backup. */
+  static final class OfBackup extends RestoreOptions {
+    @Option(
+        names = "--wrong-date",
+        description = "Accept a backup that was made under a date in the future.")
+    private boolean acceptsFuture;
 
-  void checkUsage() {
+    @Override
+    boolean acceptsFuture() {
+      return acceptsFuture;
+    }
+  }
+
+  boolean acceptsFuture() {
+    return false;
+  }
+
+  /**
+   * @param original the name of the only keyspace
+   */
+  void checkUsage(String original) {
+    if (!Keyspace.isName(name(original))) {
+      throw CommandFailedException.usage(
+          "'" + name(original) + "' is no name", "A keyspace's name " + Keyspace.NAME_FORM);
+    }
     if (replaces && cluster.isPresent()) {
       throw CommandFailedException.usage(
           "--replace doesn't go with --cluster", "Use --replace-keyspace NAME=ID.");
@@ -99,9 +124,12 @@ final class RestoreOptions {
   }
 
   boolean isForNewKeyspace() {
-    return replaces
-        || !replacedIds.isEmpty()
-        || Stream.of(shards, engine, replicas).anyMatch(Optional::isPresent);
+    return mayReplace() || Stream.of(shards, engine, replicas).anyMatch(Optional::isPresent);
+  }
+
+  /** Whether it replaces a keyspace, whichever has the name or only one with some id. */
+  boolean mayReplace() {
+    return replaces || !replacedIds.isEmpty();
   }
 
   boolean replacesAny() {
@@ -130,7 +158,7 @@ final class RestoreOptions {
         settings(saved, Optional.empty(), KeyspaceHistory.restored(saved, holder)),
         holder.map(KeyspaceInfo::id),
         Optional.empty(),
-        acceptsFuture);
+        acceptsFuture());
   }
 
   /**
@@ -145,7 +173,7 @@ final class RestoreOptions {
         settings(saved, holder, KeyspaceHistory.restored(saved, holder)),
         replaced,
         Optional.of(conditions),
-        acceptsFuture);
+        acceptsFuture());
   }
 
   /**

@@ -33,7 +33,8 @@ record RestorePlan(
     List<KeyspaceChain> sources,
     List<Part> parts,
     List<HashRange> gaps,
-    Optional<Manifest> newerBackup) {
+    Optional<Manifest> newerBackup)
+    implements RestoreSource {
 
   record Part(KeyspaceChain source, CutShard shard) {
     String backup() {
@@ -79,8 +80,13 @@ record RestorePlan(
         : Optional.empty();
   }
 
-  /** Gives each key that is restored once. */
-  void read(BackupReader.RowSink sink) throws IOException, DamagedBackupException {
+  @Override
+  public boolean isLive() {
+    return false;
+  }
+
+  @Override
+  public void read(BackupReader.RowSink sink) throws IOException, DamagedBackupException {
     Optional<SalvagedKeys> keys = salvagedKeys();
     if (keys.isPresent()) {
       keys.get().read(sink);
@@ -118,19 +124,21 @@ record RestorePlan(
         .sum();
   }
 
-  /** The progress after so many rows. */
-  LongFunction<ByteProgress> progress() {
+  @Override
+  public LongFunction<ByteProgress> progress() {
     long rows = rows();
     long bytes =
         needed().stream().mapToLong(source -> Math.round(source.bytes() * shareOf(source))).sum();
     return done -> ByteProgress.ofShare(done, rows, bytes);
   }
 
-  long atMillis() {
+  @Override
+  public long atMillis() {
     return sources.stream().mapToLong(source -> source.manifest().atMillis()).max().orElseThrow();
   }
 
-  long highestVersion() {
+  @Override
+  public long highestVersion() {
     return sources.stream()
         .mapToLong(source -> source.contents().highestVersion())
         .max()

@@ -28,9 +28,21 @@ final class RestoreReport {
     this.warnings = new BackupWarnings(commandEnvironment.err());
   }
 
-  void only(Restore.Result result) {
+  void only(Restore.Result<RestorePlan> result) {
     print(result);
     end(json(result), result.plan().ids());
+  }
+
+  void copied(Restore.Result<CutCopy> result) {
+    println(
+        "keyspace %s is a copy of %s as of %s: %s"
+            .formatted(
+                result.name(),
+                result.plan().keyspace().name(),
+                TimeText.date(result.plan().atMillis()),
+                RowProgress.count(result.rows())));
+    printReplaced(result);
+    end(json(result));
   }
 
   void prefix(PrefixResult result, RestorePlan plan) {
@@ -45,7 +57,7 @@ final class RestoreReport {
     warnings.accept(text);
   }
 
-  void add(Restore.Result result) {
+  void add(Restore.Result<RestorePlan> result) {
     print(result);
     keyspaces.add(json(result));
   }
@@ -57,7 +69,7 @@ final class RestoreReport {
 
   void fewerReplicas(List<String> names, int factor) {
     String text =
-        "the replication factor of %s will be %d, as that of keyspace default: the cluster has too few nodes for that in the backup";
+        "the replication factor of %s will be %d, as that of keyspace default: the cluster has too few nodes for that of the original";
     commandEnvironment.err().println(text.formatted(String.join(", ", names), factor));
     names.forEach(remarks.withArrayProperty("fewerReplicas")::add);
   }
@@ -80,10 +92,14 @@ final class RestoreReport {
     all(backups);
   }
 
-  private void print(Restore.Result result) {
+  private void print(Restore.Result<RestorePlan> result) {
     println(
         "keyspace %s is restored: %s from %s"
             .formatted(result.name(), RowProgress.count(result.rows()), point(result.plan())));
+    printReplaced(result);
+  }
+
+  private void printReplaced(Restore.Result<?> result) {
     String kept =
         "the former one is kept for 7 days: 'kv keyspaces undrop %s --replace' brings it back";
     result.replaced().map(kept::formatted).ifPresent(this::println);
@@ -97,7 +113,7 @@ final class RestoreReport {
         + (plan.gaps().isEmpty() ? "" : ", without " + plan.describeGaps());
   }
 
-  private static ObjectNode json(Restore.Result result) {
+  private static ObjectNode json(Restore.Result<?> result) {
     ObjectNode json =
         Manifest.JSON
             .createObjectNode()
@@ -117,6 +133,10 @@ final class RestoreReport {
 
   private void end(ObjectNode json, List<String> backups) {
     backups.forEach(json.putArray("backups")::add);
+    end(json);
+  }
+
+  private void end(ObjectNode json) {
     warnings.addListTo(json);
     json.setAll(remarks);
     if (output.isJson()) {

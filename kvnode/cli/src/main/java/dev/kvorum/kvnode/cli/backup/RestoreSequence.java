@@ -37,7 +37,7 @@ record RestoreSequence(
     PrintStream err) {
 
   /** Restores one keyspace. */
-  Restore.Result one(RestorePlan plan, Runnable whenLoaded)
+  <S extends RestoreSource> Restore.Result<S> one(S plan, Runnable whenLoaded)
       throws IOException, DamagedBackupException {
     var restore = new Restore(admin, recorder, whenLoaded, err);
     String name = options.name(plan.keyspace().name());
@@ -50,14 +50,19 @@ record RestoreSequence(
     try {
       admin.repeat(check(List.of(plan), keyspaces));
     } catch (CallFailedException failed) {
-      throw refusal(failed);
+      throw plan.isLive()
+          ? refusal(failed, "--as gives the copy another name; --replace replaces that keyspace.")
+          : refusal(failed);
     }
     return withRemark(restore.run(plan, destination(plan, keyspaces)), keyspaces);
   }
 
-  private Restore.Result withRemark(Restore.Result result, KeyspaceList before) {
+  /** A copy tells by itself which writes it lacks. */
+  private <S extends RestoreSource> Restore.Result<S> withRemark(
+      Restore.Result<S> result, KeyspaceList before) {
     result
         .replaced()
+        .filter(_ -> !result.plan().isLive())
         .map(
             id ->
                 "the restored keyspace %s lacks all writes since the backup, also those made during the restore; only the former keyspace, with id %s, has them"
@@ -91,7 +96,7 @@ record RestoreSequence(
 
   private void search(RestorePlan plan, BackupReader.RowSink sink) {
     try {
-      Restore.read(plan, "searched", err, sink);
+      RowLoader.read(plan, "searched", err, sink);
     } catch (IOException e) {
       throw BackupFailures.failed(BackupFailures.describe(e), "");
     } catch (DamagedBackupException e) {
@@ -170,13 +175,14 @@ record RestoreSequence(
     }
   }
 
-  private AdminRequest<ResourceId> check(List<RestorePlan> plans, KeyspaceList keyspaces) {
+  private AdminRequest<ResourceId> check(
+      List<? extends RestoreSource> plans, KeyspaceList keyspaces) {
     return AdminRoutes.CHECK_RESTORE.with(
         new AdminBodies.RestoreTargets(
             plans.stream().map(plan -> destination(plan, keyspaces).body(plan)).toList()));
   }
 
-  private Restore.Destination destination(RestorePlan plan, KeyspaceList keyspaces) {
+  private Restore.Destination destination(RestoreSource plan, KeyspaceList keyspaces) {
     String name = options.name(plan.keyspace().name());
     Optional<KeyspaceInfo> holder = holder(keyspaces, name);
     if (options.replacesAny() && holder.isPresent()) {
@@ -191,15 +197,22 @@ record RestoreSequence(
   }
 
   private CommandFailedException refusal(CallFailedException failed) {
+    return refusal(
+        failed,
+        recorder.isPresent()
+            ? "To replace a keyspace, name its id and that of the cluster."
+            : "--as keeps the keyspace, and restores the backup under another name; --replace replaces it, and drops the writes since the backup.");
+  }
+
+  /**
+   * @param advice if a keyspace has the name
+   */
+  private CommandFailedException refusal(CallFailedException failed, String advice) {
     boolean isFinal = failed.is("precondition-failed");
     if (!isFinal && !failed.is("change-refused")) {
       return BackupFailures.of(failed);
     }
     String why = BackupFailures.describe(failed);
-    String advice =
-        recorder.isPresent()
-            ? "To replace a keyspace, name its id and that of the cluster."
-            : "--as keeps the keyspace, and restores the backup under another name; --replace replaces it, and drops the writes since the backup.";
     return new CommandFailedException(
         isFinal && recorder.isPresent() ? ExitCode.REFUSED : ExitCode.FAILED,
         "nothing was changed: " + why.substring(0, 1).toLowerCase(Locale.ROOT) + why.substring(1),

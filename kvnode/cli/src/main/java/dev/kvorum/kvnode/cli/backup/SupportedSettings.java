@@ -8,19 +8,30 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
- * Lowers the replication factor of a backup's keyspaces if the cluster has too few nodes, and says
- * so. It asks the cluster only if the answer matters.
+ * Lowers the replication factor of the keyspaces of a backup or a copy if the cluster has too few
+ * nodes, and says so. It asks the cluster only if the answer matters.
  */
 record SupportedSettings(BackupClient admin, RestoreOptions options, RestoreReport report) {
+
+  List<RestorePlan> of(List<RestorePlan> plans) {
+    UnaryOperator<CutKeyspace> supported =
+        forAll(plans.stream().map(RestorePlan::keyspace).toList());
+    return plans.stream().map(plan -> plan.with(supported.apply(plan.keyspace()))).toList();
+  }
+
+  CutKeyspace of(CutKeyspace original) {
+    return forAll(List.of(original)).apply(original);
+  }
 
   /**
    * Nodes that are down count: they are no reason for a keyspace to get fewer replicas for good.
    */
-  List<RestorePlan> of(List<RestorePlan> plans) {
-    if (plans.stream().allMatch(plan -> plan.keyspace().replicationFactor() == 1)) {
-      return plans;
+  private UnaryOperator<CutKeyspace> forAll(List<CutKeyspace> keyspaces) {
+    if (keyspaces.stream().allMatch(keyspace -> keyspace.replicationFactor() == 1)) {
+      return UnaryOperator.identity();
     }
     ClusterInfo cluster = admin.read(AdminRoutes.CLUSTER.of());
     int nodes = cluster.nodes().size();
@@ -31,21 +42,11 @@ record SupportedSettings(BackupClient admin, RestoreOptions options, RestoreRepo
     Optional<Integer> factor =
         cluster.keyspace(ClusterState.DEFAULT_KEYSPACE).map(KeyspaceInfo::replicationFactor);
     List<String> names =
-        plans.stream()
-            .map(RestorePlan::keyspace)
-            .filter(hasTooMany)
-            .map(saved -> options.name(saved.name()))
-            .toList();
+        keyspaces.stream().filter(hasTooMany).map(saved -> options.name(saved.name())).toList();
     if (names.isEmpty() || factor.isEmpty()) {
-      return plans;
+      return UnaryOperator.identity();
     }
     report.fewerReplicas(names, factor.get());
-    return plans.stream()
-        .map(
-            plan ->
-                hasTooMany.test(plan.keyspace())
-                    ? plan.with(plan.keyspace().withReplicationFactor(factor.get()))
-                    : plan)
-        .toList();
+    return saved -> hasTooMany.test(saved) ? saved.withReplicationFactor(factor.get()) : saved;
   }
 }

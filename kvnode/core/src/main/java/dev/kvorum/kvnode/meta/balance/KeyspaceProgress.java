@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceStep;
 import dev.kvorum.kvnode.meta.LossCommand;
+import dev.kvorum.kvnode.meta.RestoreLeaseCommand;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,7 @@ final class KeyspaceProgress {
               FillProgress::next,
               KeyspaceProgress::takeName,
               KeyspaceProgress::expire,
+              KeyspaceProgress::abandon,
               KeyspaceProgress::checkQuota);
 
   private KeyspaceProgress() {}
@@ -146,6 +148,15 @@ final class KeyspaceProgress {
         ? balancerContext.commit(
             new KeyspaceStep.Age(keyspace.id(), keyspace.hoursLeft()),
             "keyspace %s was kept for another hour".formatted(keyspace.name()))
+        : Optional.empty();
+  }
+
+  private static Optional<BalancerStep> abandon(
+      BalancerContext balancerContext, Keyspace keyspace) {
+    return keyspace.isAbandonedAt(balancerContext.now())
+        ? balancerContext.commit(
+            new RestoreLeaseCommand.Abandon(keyspace.id(), balancerContext.now()),
+            "the copy into keyspace %s has ended unfinished".formatted(keyspace.name()))
         : Optional.empty();
   }
 

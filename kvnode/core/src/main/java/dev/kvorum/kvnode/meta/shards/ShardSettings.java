@@ -12,6 +12,8 @@ import dev.kvorum.kvnode.meta.json.OmittedIfDefault;
  * @param historyMillis how long changes are kept for watches; 0: none are
  * @param historyKeeps what the history has; it counts only while there is one
  * @param loading whether the shard takes the rows of a backup, and serves nothing else
+ * @param readOnly whether the shard refuses writes (safety rule F7). It stays while the shard is
+ *     closed
  */
 public record ShardSettings(
     long defaultTtlMillis,
@@ -19,7 +21,8 @@ public record ShardSettings(
     long versionsAbove,
     @OmittedIfDefault long historyMillis,
     @OmittedIfDefault HistoryKeeps historyKeeps,
-    @OmittedIfDefault boolean loading) {
+    @OmittedIfDefault boolean loading,
+    @OmittedIfDefault boolean readOnly) {
   /** Those of a shard that was never asked for others. */
   public static final ShardSettings INITIAL = new ShardSettings(0, false, 0, 0);
 
@@ -27,6 +30,17 @@ public record ShardSettings(
   public ShardSettings(
       long defaultTtlMillis, boolean closed, long versionsAbove, long historyMillis) {
     this(defaultTtlMillis, closed, versionsAbove, historyMillis, HistoryKeeps.KEYS, false);
+  }
+
+  /** Those of a shard that is not read-only. */
+  public ShardSettings(
+      long defaultTtlMillis,
+      boolean closed,
+      long versionsAbove,
+      long historyMillis,
+      HistoryKeeps historyKeeps,
+      boolean loading) {
+    this(defaultTtlMillis, closed, versionsAbove, historyMillis, historyKeeps, loading, false);
   }
 
   /** Whether the shard serves clients. Only then its keys expire (safety rule B9). */
@@ -45,16 +59,29 @@ public record ShardSettings(
   }
 
   public ShardSettings withDefaultTtl(long millis) {
-    return new ShardSettings(millis, closed, versionsAbove, historyMillis, historyKeeps, loading);
+    return new ShardSettings(
+        millis, closed, versionsAbove, historyMillis, historyKeeps, loading, readOnly);
   }
 
   public ShardSettings withHistory(long millis, HistoryKeeps keeps) {
-    return new ShardSettings(defaultTtlMillis, closed, versionsAbove, millis, keeps, loading);
+    return new ShardSettings(
+        defaultTtlMillis, closed, versionsAbove, millis, keeps, loading, readOnly);
+  }
+
+  public ShardSettings withReadOnly(boolean refusesWrites) {
+    return new ShardSettings(
+        defaultTtlMillis,
+        closed,
+        versionsAbove,
+        historyMillis,
+        historyKeeps,
+        loading,
+        refusesWrites);
   }
 
   public ShardSettings close() {
     return new ShardSettings(
-        defaultTtlMillis, true, versionsAbove, historyMillis, historyKeeps, false);
+        defaultTtlMillis, true, versionsAbove, historyMillis, historyKeeps, false, readOnly);
   }
 
   public ShardSettings asLoading() {
@@ -64,10 +91,11 @@ public record ShardSettings(
 
   public ShardSettings above(long version) {
     return new ShardSettings(
-        defaultTtlMillis, closed, version, historyMillis, historyKeeps, loading);
+        defaultTtlMillis, closed, version, historyMillis, historyKeeps, loading, readOnly);
   }
 
   public ShardSettings openAbove(long version) {
-    return new ShardSettings(defaultTtlMillis, false, version, historyMillis, historyKeeps, false);
+    return new ShardSettings(
+        defaultTtlMillis, false, version, historyMillis, historyKeeps, false, readOnly);
   }
 }

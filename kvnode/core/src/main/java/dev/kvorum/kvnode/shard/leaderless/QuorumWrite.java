@@ -67,6 +67,11 @@ final class QuorumWrite implements Request<ShardDescriptor, Outcome.OfWrite> {
 
   @Override
   public Attempt<Outcome.OfWrite> send(ShardDescriptor shard, int attempt, long deadlineNanos) {
+    // The change to read-only begins an epoch, so a node with an old map finds no majority (rule
+    // L6).
+    if (shard.settings().readOnly()) {
+      return new Attempt.Done<>(mayBeStored ? new Outcome.Unknown() : new Outcome.ReadOnly(), true);
+    }
     if (CoordinatorContext.firstOwnedBy(shard, keys).size() < keys.size()) {
       return new Attempt.Done<>(
           mayBeStored ? new Outcome.Unknown() : new Outcome.Busy(Limit.SHARD_SPLIT), false);

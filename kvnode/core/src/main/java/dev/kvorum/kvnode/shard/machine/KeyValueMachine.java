@@ -34,7 +34,6 @@ import dev.kvorum.kvnode.shard.machine.time.StampClock;
 import dev.kvorum.kvnode.shard.machine.time.TimeState;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -393,7 +392,7 @@ public final class KeyValueMachine implements StateMachine {
 
   /** Jumps to a later time if that shortens no life. Only a log from before 0.6.0 asks for it. */
   private void catchUp(long millis, Batch batch) {
-    if (millis > counters.stampMillis() && !hasExpiryRows()) {
+    if (millis > counters.stampMillis() && !expiryIndex.hasRows(state.orElseThrow().range())) {
       skip(millis - counters.stampMillis(), batch);
     }
   }
@@ -432,10 +431,6 @@ public final class KeyValueMachine implements StateMachine {
   private void findNextRemoval() {
     removals.find(state, counters);
     versionedValues.setMayHaveRows(removals.nextExpiryMillis() != StoredValue.NEVER);
-  }
-
-  private boolean hasExpiryRows() {
-    return expiryIndex.hasRows(state.orElseThrow().range());
   }
 
   private WriteResult change(ShardCommand command, LogPosition at) {
@@ -519,35 +514,17 @@ public final class KeyValueMachine implements StateMachine {
     return state.map(ShardState::settings).orElse(ShardSettings.INITIAL);
   }
 
-  /**
-   * Takes over everything but the values. All replicas read the same from their donors, as a frozen
-   * shard's state doesn't change.
-   *
-   * <p>This shard keeps its time, and the result is what must be added to the donor's times (safety
-   * rule A26). Loading shards have dates as deadlines, which stay.
-   *
-   * <p>A merge in a log from before 0.6.0 shifts nothing, as no date is logged before it. Meta had
-   * compared the times of both shards if the donor has deadlines. Otherwise this shard keeps its
-   * time if it has deadlines, however late they were written (safety rule A9).
-   */
+  /** Takes over everything but the values, and returns what must be added to the donor's times. */
   private long takeOver(KeyValueMachine donor, Batch batch) {
-    OptionalLong shift =
-        settingsOf(state).loading()
-            ? OptionalLong.empty()
-            : time.shiftOf(donor.time, counters.stampMillis(), donor.counters.stampMillis());
-    boolean keepsItsTime = shift.isPresent() || !donor.removals.hasDeadlines() && hasExpiryRows();
-    Counters merged =
-        counters.absorbing(
-            keepsItsTime ? donor.counters.at(counters.stampMillis()) : donor.counters);
-    var merge = new ShardTable.Merge(asSide(), donor.asSide(), merged, shift.orElse(0));
+    ShardTable.Merge merge = beforeMerge().absorbing(donor.beforeMerge());
     tables.forEach(table -> table.absorb(merge, batch));
-    counters = merged;
+    counters = merge.merged();
     batch.put(EngineKeys.COUNTERS, counters.encode());
     return merge.shiftMillis();
   }
 
-  private ShardTable.Side asSide() {
-    return new ShardTable.Side(state.orElseThrow().range(), counters, tables);
+  private MergingShard beforeMerge() {
+    return new MergingShard(state.orElseThrow(), counters, tables, time, expiryIndex, removals);
   }
 
   private WriteResult apply(Entry entry, Batch batch, boolean wantsOutcome) {
@@ -558,6 +535,9 @@ public final class KeyValueMachine implements StateMachine {
             : serves(proposal);
     if (!isServed) {
       return new WriteResult.KeyNotInShard();
+    }
+    if (isReadOnly() && proposal.writesKeys()) {
+      return new WriteResult.Ended(new Outcome.ReadOnly());
     }
     beginWrite(entry, batch);
     var commands =
@@ -573,10 +553,17 @@ public final class KeyValueMachine implements StateMachine {
     if (servedRange().isEmpty()) {
       return new WriteResult.KeyNotInShard();
     }
+    if (isReadOnly()) {
+      return new WriteResult.Ended(new Outcome.ReadOnly());
+    }
     beginWrite(entry, batch);
     HashRange own = servedRange().get();
     var range = new RangeProcessor(engine, versionedValues, transactions.locks(), own, counters);
     return new WriteResult.Ended(range.apply(command, batch));
+  }
+
+  private boolean isReadOnly() {
+    return state.orElseThrow().settings().readOnly();
   }
 
   private void beginWrite(Entry entry, Batch batch) {

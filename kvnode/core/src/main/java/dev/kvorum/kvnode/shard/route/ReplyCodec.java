@@ -125,6 +125,7 @@ public final class ReplyCodec {
       case Outcome.KeyspaceNotReady _ -> out.u8(24);
       case Outcome.QuotaExceeded _ -> out.u8(25);
       case Outcome.MemoryFull _ -> out.u8(26);
+      case Outcome.ReadOnly _ -> out.u8(43);
       case Outcome.Added(long version, long value, boolean created, OptionalLong ttl)
           when ttl.isPresent() ->
           out.u8(32).u64(version).u64(value).u8(created ? 1 : 0).optional(ttl);
@@ -462,6 +463,7 @@ public final class ReplyCodec {
       case 38 -> new Outcome.Finished(WireBuffer.hashes(in));
       case 39 -> new Outcome.PartlyOwned(WireBuffer.hashes(in));
       case 40 -> new Outcome.MayDeadlock();
+      case 43 -> new Outcome.ReadOnly();
       case KEYS_DELETED -> keysDeleted(in);
       case BUSY_AT_LIMIT -> new Outcome.Busy(Limit.ofNumber(in.get()));
       default -> throw new IllegalArgumentException("answer " + kind + ": from a newer version");

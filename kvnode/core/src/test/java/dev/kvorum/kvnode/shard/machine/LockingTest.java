@@ -23,6 +23,7 @@ import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
 import dev.kvorum.kvnode.meta.shards.PartitionKey;
 import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
+import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
 import dev.kvorum.kvnode.shard.machine.command.Transaction;
 import dev.kvorum.kvnode.shard.machine.command.Transaction.Check;
@@ -379,6 +380,7 @@ class LockingTest {
 
   private static Decide decide(Prepare prepare, Outcome.Prepared prepared, Op last) {
     List<Outcome> others = new ArrayList<>(prepared.operations());
+    others.replaceAll(each -> each instanceof Outcome.OfRead ? Outcome.NOT_DONE : each);
     others.add(Outcome.NOT_DONE);
     var part = new TransactionPart(List.of(last), List.of(others.size() - 1));
     return new Decide(
@@ -444,5 +446,59 @@ class LockingTest {
     var answered = (ShardChanges.Answered) machine.changes(request).orElseThrow();
     return ((ChangesResult.Page) answered.result())
         .changes().stream().map(KeyChange::type).toList();
+  }
+
+  @Test
+  void aReadOnlyShardRefusesEachWriteAndFinishesWhatIsDecided() { // safety rule F7
+    log.apply(put("old", "1"));
+    Prepare decidedBefore = prepare(1, put("first", "f"));
+    var decided =
+        (Outcome.Decided)
+            log.apply(
+                decide(
+                    decidedBefore, (Outcome.Prepared) log.apply(decidedBefore), put("home", "h")));
+    Prepare undecided = prepare(2, put("second", "s"));
+    var prepared = (Outcome.Prepared) log.apply(undecided);
+
+    log.apply(new ShardCommand.Configure(2, ShardSettings.INITIAL.withReadOnly(true)));
+    machine.reload();
+
+    var refused = new Outcome.ReadOnly();
+    var get = new Transaction.Get(bytes("old"));
+    for (Command command :
+        List.of(
+            put("k", "v"),
+            delete("old"),
+            add("n", 1),
+            ScriptedLog.touch("old", 5),
+            ScriptedLog.transaction(get, put("k", "v")),
+            new WriteGroup(List.of(put("k", "v")), Optional.empty()))) {
+      assertEquals(refused, log.apply(command), command::toString);
+    }
+    assertEquals(refused, deleteKeys(KeyRange.ALL));
+    assertEquals(refused, log.apply(prepare(3, put("third", "t"))));
+    assertEquals(refused, log.apply(decide(undecided, prepared, get)), "the home only reads");
+
+    log.apply(finish(decidedBefore, decided.tickets()));
+    assertEquals("f 3 for ever", text("first"));
+    assertInstanceOf(Outcome.Committed.class, log.apply(ScriptedLog.transaction(get)));
+    Prepare reading = prepare(4, get);
+    assertInstanceOf(
+        Outcome.Decided.class,
+        log.apply(
+            decide(
+                reading,
+                (Outcome.Prepared) log.apply(reading),
+                new Transaction.Get(bytes("home")))));
+  }
+
+  @Test
+  void keysExpireInAReadOnlyShard() {
+    log.apply(put("session", "s", 500));
+    log.apply(new ShardCommand.Configure(2, ShardSettings.INITIAL.withReadOnly(true)));
+
+    log.passMillis(500).cleanUp(10);
+
+    assertEquals(1, machine.removals().expiredKeys());
   }
 }

@@ -173,6 +173,7 @@ public final class KeyHistory {
       return;
     }
     if (outcome instanceof Outcome.IdempotencyKeyReused
+        || outcome instanceof Outcome.ReadOnly
         || command instanceof Command.Touch
         || LockClient.isLock(command.key())) {
       return;

@@ -6,8 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
+import dev.kvorum.kvnode.meta.KeyspaceStep;
+import dev.kvorum.kvnode.meta.RestoreCommand;
+import dev.kvorum.kvnode.meta.RestoreLeaseCommand;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.shard.machine.command.Command;
 import dev.kvorum.kvnode.shard.machine.command.Condition;
@@ -222,5 +226,71 @@ class KeyspaceRulesTest {
 
   private static boolean isFull(SimNode node) {
     return node.map().orElseThrow().keyspace(NAME).orElseThrow().full();
+  }
+
+  @ParameterizedTest
+  @EnumSource(KeyspaceMode.class)
+  void ruleF7_aNodeWithAnOldMapWritesToNoReadOnlyKeyspace(KeyspaceMode mode) {
+    cluster.createKeyspace(NAME, 2, mode, _ -> true);
+    cluster.until("it serves", () -> cluster.isServing(NAME));
+    SimNode old = cluster.node(2);
+    cluster.pass(3_000);
+    assertFalse(put(old, "before") instanceof Outcome.Refusal);
+    cluster.isolate(old);
+    cluster.until("others lead", () -> cluster.leaderOf(ShardDescriptor.META) != old);
+    setReadOnly(true);
+
+    cluster.rejoin(old);
+    assertEquals(new Outcome.ReadOnly(), put(old, "after"));
+    var found = assertInstanceOf(Outcome.Found.class, get(cluster.node(0)));
+    assertEquals("before", new String(found.value(), StandardCharsets.UTF_8));
+
+    setReadOnly(false);
+    cluster.pass(1_000);
+    assertInstanceOf(Outcome.Replaced.class, put(old, "again"));
+  }
+
+  @Test
+  void aKeyspaceStaysReadOnlyThroughSplitsAndAnUndrop() {
+    created();
+    long id = id();
+    setReadOnly(true);
+    cluster.reshard(NAME, 4);
+    cluster.until("it is split", () -> cluster.map().reshardOf(NAME).isEmpty());
+    assertEquals(new Outcome.ReadOnly(), put(cluster.node(0), "v"));
+
+    drop(9);
+    cluster.propose(new KeyspaceCommand.Undrop(id, 0));
+    cluster.pass(1_000);
+    assertEquals(new Outcome.ReadOnly(), put(cluster.node(0), "v"));
+  }
+
+  private void setReadOnly(boolean readOnly) {
+    cluster.propose(new KeyspaceCommand.SetReadOnly(id(), readOnly));
+    cluster.until(
+        "all shards know",
+        () ->
+            KeyspaceStep.Configure.isDoneIn(
+                cluster.map(), cluster.map().keyspace(NAME).orElseThrow()));
+  }
+
+  @Test
+  void aCopyIsDeletedWhenItsLeaseIsNoLongerRenewed() {
+    var shard = new KeyspaceCommand.ShardNodes(cluster.nodes().stream().map(SimNode::id).toList());
+    var create =
+        new KeyspaceCommand.Create(NAME, EngineKind.MEMORY, List.of(shard), 0, 0, 0, date());
+    cluster.propose(
+        new RestoreLeaseCommand.Begin(new RestoreCommand.Begin(create, 0, false), date()));
+    cluster.pass(50_000);
+    cluster.propose(new RestoreLeaseCommand.Renew(id(), date()));
+
+    cluster.pass(50_000);
+    assertTrue(cluster.map().keyspace(NAME).isPresent());
+    cluster.pass(15_000);
+    assertTrue(cluster.map().isFree(NAME));
+  }
+
+  private long date() {
+    return cluster.node(0).clock().wallMillis();
   }
 }

@@ -13,6 +13,7 @@ import dev.kvorum.kvnode.text.TtlText;
 import io.helidon.webserver.http.ServerRequest;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -39,7 +40,8 @@ record KeyspaceBody(
     Optional<HistoryKeeps> historyKeeps,
     OptionalLong quotaBytes,
     Optional<KeyspaceMode> mode,
-    Optional<Boolean> logWrites) {
+    Optional<Boolean> logWrites,
+    Optional<Boolean> readOnly) {
   private static final String FORM =
       "The body is an object such as {\"shards\":4,\"defaultTtl\":\"1h\",\"quotaBytes\":0}.";
   private static final Duration HISTORY_MIN = Duration.ofMinutes(1);
@@ -51,8 +53,11 @@ record KeyspaceBody(
 
   /** The settings in the body of a restore. */
   static KeyspaceBody ofMember(JsonNode json) {
-    if (json.has("logWrites")) {
-      throw JsonRequestBody.bad("A restore takes no logWrites: set it when the keyspace serves.");
+    for (String member : List.of("logWrites", "readOnly")) {
+      if (json.has(member)) {
+        throw JsonRequestBody.bad(
+            "A restore takes no " + member + ": set it when the keyspace serves.");
+      }
     }
     return of(JsonRequestBody.check(json, AdminBodies.KeyspaceSettings.class, FORM));
   }
@@ -67,7 +72,8 @@ record KeyspaceBody(
         oneOf(HistoryKeeps.values(), "historyKeeps", json.path("historyKeeps")),
         quota(json.path("quotaBytes")),
         mode(json.path("mode")),
-        logWrites(json.path("logWrites")));
+        flag(json, "logWrites"),
+        flag(json, "readOnly"));
   }
 
   /** Refuses a history with values in an engine that has all on the heap. */
@@ -158,12 +164,13 @@ record KeyspaceBody(
     return OptionalLong.of(value.longValue());
   }
 
-  private static Optional<Boolean> logWrites(JsonNode value) {
+  static Optional<Boolean> flag(JsonNode json, String member) {
+    JsonNode value = json.path(member);
     if (value.isMissingNode()) {
       return Optional.empty();
     }
     if (!value.isBoolean()) {
-      throw JsonRequestBody.bad("logWrites is true or false.");
+      throw JsonRequestBody.bad(member + " is true or false.");
     }
     return Optional.of(value.booleanValue());
   }

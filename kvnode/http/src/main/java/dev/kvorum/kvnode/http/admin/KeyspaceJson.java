@@ -43,6 +43,7 @@ final class KeyspaceJson {
         DurationText.of(Duration.ofMillis(keyspace.settings().historyMillis())),
         Labels.word(keyspace.settings().historyKeeps()),
         keyspace.logWrites(),
+        keyspace.settings().readOnly(),
         (int) ReplicationProgress.pendingShards(state, keyspace),
         keyspace.quotaBytes() > 0 ? Optional.of(keyspace.full()) : Optional.empty(),
         keyspace.settings().closed() ? Optional.of(keyspace.hoursLeft()) : Optional.empty(),

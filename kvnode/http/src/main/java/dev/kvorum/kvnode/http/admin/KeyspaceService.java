@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.QueryParameters;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /** Lists, makes, changes and drops keyspaces, on any node. */
@@ -87,6 +89,10 @@ final class KeyspaceService {
     boolean onlyMakes = isStar(request, HeaderNames.IF_NONE_MATCH);
     boolean onlyChanges = isStar(request, HeaderNames.IF_MATCH);
     KeyspaceBody body = KeyspaceBody.of(request);
+
+    if (body.readOnly().orElse(false) && state().level() < FeatureLevel.READ_ONLY) {
+      return Answer.refused(new Outcome.FeatureNotEnabled());
+    }
     Optional<Keyspace> before = state().keyspaceByNameOrId(name);
     Answer<KeyspaceInfo> response = put(name, body, onlyMakes, onlyChanges);
     ClusterState now = state();
@@ -121,7 +127,10 @@ final class KeyspaceService {
     checkHasHistory(body, 0);
     AdminRequestOutcome made = cluster.keyspaces().create(name, plan(state, body));
     if (body.logWrites().orElse(false)) {
-      made = withWriteLog(made, name);
+      made = andThen(made, name, id -> cluster.keyspaces().setLogWrites(id, true));
+    }
+    if (body.readOnly().orElse(false)) {
+      made = andThen(made, name, id -> cluster.keyspaces().setReadOnly(id, true));
     }
     return made instanceof AdminRequestOutcome.Refused
             && state().keyspaceByNameOrId(name).isPresent()
@@ -129,15 +138,17 @@ final class KeyspaceService {
         : answer(made, name);
   }
 
-  /** Turns on the log of a keyspace, if it was made. */
-  private AdminRequestOutcome withWriteLog(AdminRequestOutcome made, String name) {
+  /** Changes a keyspace, if it was made. */
+  private AdminRequestOutcome andThen(
+      AdminRequestOutcome made, String name, LongFunction<AdminRequestOutcome> change) {
     boolean serves = made instanceof AdminRequestOutcome.Created;
     if (!serves && !(made instanceof AdminRequestOutcome.Accepted)) {
       return made;
     }
-    return switch (cluster.keyspaces().setLogWrites(known(state(), name).id(), true)) {
+    return switch (change.apply(known(state(), name).id())) {
       case AdminRequestOutcome.Done(ClusterState now) ->
           serves ? new AdminRequestOutcome.Created(now) : new AdminRequestOutcome.Accepted(now);
+      case AdminRequestOutcome.Accepted accepted -> accepted;
       // A refusal would say that nothing was done.
       default -> new AdminRequestOutcome.NotCommitted(new Outcome.Unknown());
     };
@@ -175,8 +186,8 @@ final class KeyspaceService {
     if (engine != keyspace.engine() || body.mode().orElse(keyspace.mode()) != keyspace.mode()) {
       return Answer.problem(
           ProblemType.CHANGE_REFUSED,
-          "Engine and mode of a keyspace can't change: make another one, and"
-              + " copy by 'kv export' and 'kv import'.");
+          "Engine and mode of a keyspace can't change. 'kv keyspaces copy' makes a copy on another engine."
+              + " For another mode, make another keyspace, and copy by 'kv export' and 'kv import'.");
     }
     if (keyspace.isLeaderless() && hasRaftSettings(body)) {
       return Answer.refused(new Outcome.NeedsRaft(keyspace.name()));
@@ -197,6 +208,11 @@ final class KeyspaceService {
     body.logWrites()
         .ifPresent(
             logs -> changes.add(() -> cluster.keyspaces().setLogWrites(keyspace.id(), logs)));
+    body.readOnly()
+        .filter(_ -> state().level() >= FeatureLevel.READ_ONLY)
+        .ifPresent(
+            readOnly ->
+                changes.add(() -> cluster.keyspaces().setReadOnly(keyspace.id(), readOnly)));
     body.quotaBytes()
         .ifPresent(bytes -> changes.add(() -> cluster.keyspaces().setQuota(keyspace.id(), bytes)));
     body.defaultTtlMillis()

@@ -69,7 +69,9 @@ final class RestoreBody {
     }
     var backup =
         new RestoreRequests.Source(
-            number(json, "atMillis", PLAN), number(json, "highestVersion", PLAN, Long.MAX_VALUE));
+            number(json, "atMillis", PLAN),
+            number(json, "highestVersion", PLAN, Long.MAX_VALUE),
+            KeyspaceBody.flag(json, "live").orElse(false));
     KeyspaceRequests.Plan keyspace =
         KeyspaceService.plan(state, KeyspaceBody.ofMember(json.path("settings")));
     if (keyspace.mode() != KeyspaceMode.RAFT

@@ -7,6 +7,7 @@ import dev.kvorum.client.admin.ResourceId;
 import dev.kvorum.kvnode.admission.RequestMemory;
 import dev.kvorum.kvnode.admission.ValueMemory;
 import dev.kvorum.kvnode.backup.RowPage;
+import dev.kvorum.kvnode.control.AdminRequestOutcome;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.KeyspaceRequests;
 import dev.kvorum.kvnode.control.RestoreRequests;
@@ -69,6 +70,7 @@ final class RestoreService {
     router.on(
         AdminRoutes.FINISH_RESTORE,
         call -> finish(keyspace(call.name()), call.query().text("run")));
+    router.on(AdminRoutes.RENEW_RESTORE, call -> renew(keyspace(call.name()), call.audit()));
     router.on(AdminRoutes.CANCEL_RESTORE, call -> cancel(keyspace(call.name())));
   }
 
@@ -111,11 +113,18 @@ final class RestoreService {
     return KeyspaceService.known(state(), id);
   }
 
+  private Answer<ResourceId> renew(Keyspace keyspace, AuditEntry audit) {
+    audit.markUnchanged();
+    return withId(cluster.restores().renew(keyspace.id()), keyspace);
+  }
+
   private Answer<ResourceId> cancel(Keyspace keyspace) {
+    return withId(cluster.restores().cancel(keyspace.id()), keyspace);
+  }
+
+  static Answer<ResourceId> withId(AdminRequestOutcome outcome, Keyspace keyspace) {
     return AdminRequestResponses.of(
-        cluster.restores().cancel(keyspace.id()),
-        _ -> new ResourceId(Labels.id(keyspace.id())),
-        ProblemType.KEYSPACE_NOT_FOUND);
+        outcome, _ -> new ResourceId(Labels.id(keyspace.id())), ProblemType.KEYSPACE_NOT_FOUND);
   }
 
   private Answer<Void> load(Keyspace keyspace, ServerRequest request, AuditEntry audit) {

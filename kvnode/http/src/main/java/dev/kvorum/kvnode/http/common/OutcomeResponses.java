@@ -119,6 +119,10 @@ public final class OutcomeResponses {
       problem(
           ProblemType.KEYSPACE_NOT_READY,
           "Nothing was done. The keyspace is being made or restored: send the request again a little later.");
+  private static final HttpResponse.Whole READ_ONLY =
+      problem(
+          ProblemType.KEYSPACE_READ_ONLY,
+          "Nothing was done. Reads go on. 'kv keyspaces set NAME --writable' allows writes again, or readOnly in the KVKeyspace if there is one.");
   private static final HttpResponse.Whole QUOTA_EXCEEDED =
       refusal(ProblemType.QUOTA_EXCEEDED, Limit.KEYSPACE_QUOTA);
   private static final HttpResponse.Whole MEMORY_FULL =
@@ -160,6 +164,7 @@ public final class OutcomeResponses {
       case Outcome.FeatureNotEnabled() -> FEATURE_NOT_ENABLED;
       case Outcome.NoSuchKeyspace() -> NO_SUCH_KEYSPACE;
       case Outcome.KeyspaceNotReady() -> KEYSPACE_NOT_READY;
+      case Outcome.ReadOnly() -> READ_ONLY;
       case Outcome.QuotaExceeded() -> QUOTA_EXCEEDED;
       case Outcome.NeedsRaft(String keyspace) ->
           problem(

@@ -34,6 +34,7 @@ public final class Problems {
       EnumSet.of(
           ProblemType.BUSY,
           ProblemType.KEYSPACE_NOT_READY,
+          ProblemType.KEYSPACE_READ_ONLY,
           ProblemType.NO_LEADER,
           ProblemType.IN_TRANSACTION,
           ProblemType.NO_QUORUM,

@@ -23,6 +23,11 @@ public sealed interface Proposal permits Command, TransactionStep {
     return 1;
   }
 
+  /** Whether it may put, delete or touch a key, or commit such a write. */
+  default boolean writesKeys() {
+    return true;
+  }
+
   /** The keys that it uses, which no transaction may have locked. */
   List<KeyAccess> accesses();
 }

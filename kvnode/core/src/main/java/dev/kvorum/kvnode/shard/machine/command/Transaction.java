@@ -120,6 +120,11 @@ public record Transaction(List<Op> operations, Optional<RequestId> requestId) im
     return operations.stream().noneMatch(Command.Write.class::isInstance);
   }
 
+  @Override
+  public boolean writesKeys() {
+    return !isReadOnly();
+  }
+
   /** One that only reads needs no request id, and so leaves no record. */
   public Transaction withoutNeedlessId() {
     return requestId.isPresent() && isReadOnly()

@@ -27,6 +27,12 @@ public sealed interface TransactionStep extends Proposal {
     return Command.putCount(operations());
   }
 
+  /** Not the steps that follow a decision: they must pass a read-only shard (safety rule F7). */
+  @Override
+  default boolean writesKeys() {
+    return operations().stream().anyMatch(Command.Write.class::isInstance);
+  }
+
   @Override
   default List<KeyAccess> accesses() {
     return KeyAccess.of(operations());
@@ -99,6 +105,17 @@ public sealed interface TransactionStep extends Proposal {
     @Override
     public int operationCount() {
       return others.size();
+    }
+
+    /** The home may only read, and still commit the writes of the other parts. */
+    @Override
+    public boolean writesKeys() {
+      return TransactionStep.super.writesKeys()
+          || others.stream().anyMatch(Decide::isOfPreparedWrite);
+    }
+
+    private static boolean isOfPreparedWrite(Outcome outcome) {
+      return outcome instanceof Outcome.OfWrite && !(outcome instanceof Outcome.PreconditionFailed);
     }
   }
 

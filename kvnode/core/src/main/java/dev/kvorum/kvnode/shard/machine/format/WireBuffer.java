@@ -27,6 +27,9 @@ public final class WireBuffer {
   private static final byte CLOSED = 1;
   private static final byte LOADING = 2;
 
+  /** A bit beside these three. */
+  private static final byte READ_ONLY = 8;
+
   /** The upper half of that byte says what the history keeps. */
   private static final int KEEPS_SHIFT = 4;
 
@@ -87,7 +90,10 @@ public final class WireBuffer {
   public WireBuffer settings(ShardSettings settings) {
     int service = settings.loading() ? LOADING : settings.closed() ? CLOSED : OPEN;
     return u64(settings.defaultTtlMillis())
-        .u8(service | settings.historyKeeps().ordinal() << KEEPS_SHIFT)
+        .u8(
+            service
+                | (settings.readOnly() ? READ_ONLY : 0)
+                | settings.historyKeeps().ordinal() << KEEPS_SHIFT)
         .u64(settings.versionsAbove())
         .u64(settings.historyMillis());
   }
@@ -171,7 +177,7 @@ public final class WireBuffer {
     long defaultTtlMillis = in.getLong();
     int both = Byte.toUnsignedInt(in.get());
     int keeps = both >> KEEPS_SHIFT;
-    int service = both - (keeps << KEEPS_SHIFT);
+    int service = (both - (keeps << KEEPS_SHIFT)) & ~READ_ONLY;
     if (service > LOADING || keeps >= HistoryKeeps.values().length) {
       throw new IllegalArgumentException("service " + both + ": from a newer version");
     }
@@ -181,7 +187,8 @@ public final class WireBuffer {
         in.getLong(),
         in.getLong(),
         HistoryKeeps.values()[keeps],
-        service == LOADING);
+        service == LOADING,
+        (both & READ_ONLY) != 0);
   }
 
   /** The number of elements that follow, each at least a byte long. */

@@ -223,6 +223,9 @@ public sealed interface Outcome {
   /** The keyspace is being made. */
   record KeyspaceNotReady() implements Refusal {}
 
+  /** The keyspace is read-only. */
+  record ReadOnly() implements Refusal {}
+
   /** The keyspace is above its quota: only deletions are accepted. */
   record QuotaExceeded() implements Refusal {}
 

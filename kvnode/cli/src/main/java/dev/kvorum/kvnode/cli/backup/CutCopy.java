@@ -1,0 +1,97 @@
+package dev.kvorum.kvnode.cli.backup;
+
+import dev.kvorum.client.admin.KeyspaceInfo;
+import dev.kvorum.kvnode.backup.CutKeyspace;
+import dev.kvorum.kvnode.backup.CutShard;
+import dev.kvorum.kvnode.backup.RowChecksum;
+import dev.kvorum.kvnode.backup.RowPage;
+import dev.kvorum.kvnode.engine.ByteProgress;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
+import java.io.IOException;
+import java.util.OptionalLong;
+import java.util.function.LongFunction;
+
+/** The only keyspace of a cut, as the source of a copy. It reads one page at a time. */
+final class CutCopy implements RestoreSource {
+  private final SourceCluster source;
+  private final ClusterCut cut;
+  private final CutKeyspace keyspace;
+
+  /** The size of a replica on its disk, which only comes near that of the rows. */
+  private final long expectedBytes;
+
+  private volatile long readBytes;
+
+  /** Known when all rows are read. */
+  private volatile OptionalLong rows = OptionalLong.empty();
+
+  /**
+   * @param keyspace that of the cut, with the settings that the copy is to get
+   */
+  CutCopy(SourceCluster source, ClusterCut cut, CutKeyspace keyspace) {
+    this.source = source;
+    this.cut = cut;
+    this.keyspace = keyspace;
+    KeyspaceInfo info = source.keyspace(keyspace.id());
+    expectedBytes = info.bytes().orElse(0L) / info.replicationFactor();
+  }
+
+  @Override
+  public CutKeyspace keyspace() {
+    return keyspace;
+  }
+
+  @Override
+  public long atMillis() {
+    return cut.cut().atMillis();
+  }
+
+  @Override
+  public long highestVersion() {
+    return keyspace.highestVersion();
+  }
+
+  @Override
+  public boolean isLive() {
+    return true;
+  }
+
+  @Override
+  public LongFunction<ByteProgress> progress() {
+    return done ->
+        rows.isPresent()
+            ? ByteProgress.ofShare(done, rows.getAsLong(), readBytes)
+            : new ByteProgress(readBytes, expectedBytes);
+  }
+
+  @Override
+  public void read(BackupReader.RowSink sink) throws IOException {
+    long count = 0;
+    for (CutShard shard : keyspace.shards()) {
+      count += read(shard, sink).rows();
+    }
+    rows = OptionalLong.of(count);
+  }
+
+  private RowChecksum read(CutShard shard, BackupReader.RowSink sink) throws IOException {
+    RowChecksum sum = RowChecksum.ZERO;
+    for (int number = 0; ; number++) {
+      RowPage page = page(shard, number);
+      sum = sum.plus(RowChecksum.of(page.rows()));
+      if (!sum.equals(page.sum())) {
+        throw BackupFailures.failed(
+            "rows of the source's shard %s were damaged on their way".formatted(shard.id()),
+            "Try again.");
+      }
+      readBytes += page.rows().stream().mapToLong(BackupRow::bytes).sum();
+      sink.accept(page.rows());
+      if (!page.more()) {
+        return sum;
+      }
+    }
+  }
+
+  private RowPage page(CutShard shard, int number) {
+    return source.ask(_ -> cut.page(shard, number, RowPage.BYTES_MAX));
+  }
+}

@@ -9,10 +9,9 @@ words=() roles=()
 # Every other long option of kv takes a value, which may look like an option of the plugin.
 switches=' --abort --all --count --dry-run --explain --fence-only --filled --force --forget-options --from-survivors --help --if-absent
   --ignore-newer-backup --incomplete --increments --json --keys-only --latest --lost --no-open --no-quoting --no-wait --none --overwrite
-  --plain --quoting --replace --restart-ttls --reverse --snapshot --stream --watch --yes '
+  --plain --quoting --read-only --replace --restart-ttls --reverse --snapshot --stream --watch --writable --yes '
 
-# kubectl's options for identity and connection, but for --cluster. Of kv's verbs only 'backup restore' has one of these names, --as, and
-# the plugin calls that --into.
+# kubectl's options for identity and connection, but for --cluster. kv has only one of these names, --as, and the plugin calls that --into.
 kubectl_options=' --as --as-group --as-uid --as-user-extra --cache-dir --certificate-authority --client-certificate --client-key --context
   --kubeconfig --kuberc --namespace --password --request-timeout --server --tls-server-name --token --user --username -n -s '
 kubectl_switches=' --disable-compression --insecure-skip-tls-verify --match-server-version '
@@ -124,6 +123,21 @@ take_each() {
     add_word "${all_roles[i]}" "${all[i]}"
   done
   for ((i = 0; i < ${#values[@]}; i++)); do [ -n "${values[i]}" ] || fail 2 "$1 needs a value"; done
+}
+
+# Somebody who means the --as of kv would get the keys written into the keyspace that they came from.
+refuse_as_without_into() {
+  if [[ " ${kubectl[*]}" == *' --as='* ]] && ! has --into; then
+    fail 2 "--as is kubectl's option for a user" 'Name the keyspace that gets the keys with --into.'
+  fi
+}
+
+pass_into_as_kv_calls_it() {
+  local i
+  refuse_as_without_into
+  for ((i = 0; i < ${#words[@]}; i++)); do
+    case ${roles[i]}:${words[i]} in option:--into | option:--into=*) words[i]=--as${words[i]#--into} ;; esac
+  done
 }
 
 # Puts an option before all words, and so before --.

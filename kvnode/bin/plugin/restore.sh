@@ -19,10 +19,7 @@ restore_prefix() {
   if has -h --help; then restore_usage; return; fi
   take --prefix || fail 2 'the plugin restores only a --prefix' 'For a whole keyspace, apply a KVRestore: docs/operate/kubernetes-restore.md'
   [[ $value != *[[:cntrl:]]* ]] || fail 2 '--prefix has a control character' 'Put it into a KVRestore.'
-  # Somebody who means the --as of kv would get the keys written into the keyspace that they came from.
-  if [[ " ${kubectl[*]}" == *' --as='* ]] && ! has --into; then
-    fail 2 "--as is kubectl's option for a user" 'Name the keyspace that gets the keys with --into.'
-  fi
+  refuse_as_without_into
   spec="prefix: $(quoted "$value")"
   take --keyspace || value=default
   spec+=", keyspace: $(quoted "$value")"

@@ -119,12 +119,22 @@ class KubectlPluginTest {
     lists.results().forEach(list -> taken.addAll(List.of(list.group(1).strip().split("\\s+"))));
     assertTrue(taken.contains("--as"));
     String reference = Files.readString(Path.of("../docs/reference/kv.md"));
-    var usages = Pattern.compile("Usage: kv (?!backup).*(?:\n {8,}.*)*").matcher(reference);
+    var usages =
+        Pattern.compile("Usage: kv (?!backup|keyspaces copy|standby follow).*(?:\n {8,}.*)*")
+            .matcher(reference);
     for (var usage : usages.results().toList()) {
       for (String word : usage.group().split("[^a-z-]+")) {
         assertFalse(taken.contains(word), word + " in " + usage.group());
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"keyspaces copy", "standby follow"})
+  void aCopyGetsItsNameByInto(String verb) throws Exception {
+    assertFails(2, "--into", (verb + " orders --as test").split(" "));
+    run((verb + " orders --into test --as ann").split(" "));
+    assertEquals(List.of((verb + " orders --as test").split(" ")), arguments());
   }
 
   @Test

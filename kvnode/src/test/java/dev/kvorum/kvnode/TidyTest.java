@@ -37,6 +37,7 @@ class TidyTest {
           "http",
           "tracing",
           "kube",
+          "standby",
           "watch",
           "control",
           "overview",

@@ -75,9 +75,13 @@ public final class AdminBodies {
   /**
    * @param keyspaces none for all
    * @param incremental whether it is for an increment, which has no leaderless keyspaces
+   * @param standby whether it is for a round of a standby, which has one keyspace
    */
   public record CutScope(
-      List<String> keyspaces, Optional<Boolean> leaderless, Optional<Boolean> incremental) {}
+      List<String> keyspaces,
+      Optional<Boolean> leaderless,
+      Optional<Boolean> incremental,
+      Optional<Boolean> standby) {}
 
   /**
    * @param live whether the rows come from a cut that a running cluster has just made

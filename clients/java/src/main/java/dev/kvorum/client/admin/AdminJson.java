@@ -49,6 +49,8 @@ public final class AdminJson {
           Map.entry(RestoreInfo.class, RestoreInfo::new),
           Map.entry(RestoreList.class, RestoreList::new),
           Map.entry(RevokedToken.class, RevokedToken::new),
+          Map.entry(StandbyInfo.class, StandbyInfo::new),
+          Map.entry(StandbyList.class, StandbyList::new),
           Map.entry(StartedOperation.class, StartedOperation::new),
           Map.entry(StatusInfo.class, StatusInfo::new),
           Map.entry(StopPermit.class, StopPermit::new),

@@ -145,7 +145,7 @@ public final class AdminRoutes {
 
   public static final AdminRoute<Void, KeyspaceInfo> UNDROP_KEYSPACE =
       route("POST /admin/keyspaces/{name}/undrop", ALL, Void.class, KeyspaceInfo.class, "phase")
-          .withParameters("replace");
+          .withParameters("replace", "force");
 
   public static final AdminRoute<Void, LossInfo> LOST_SHARDS =
       route("GET /admin/keyspaces/{name}/lost", VIEW, Void.class, LossInfo.class, "otherKeyspaces");
@@ -199,7 +199,7 @@ public final class AdminRoutes {
 
   public static final AdminRoute<Void, byte[]> CUT_ROWS =
       route("GET /admin/cuts/{cut}/rows", ALL, Void.class, byte[].class)
-          .withParameters("shard", "node", "page", "bytes", "sum-only", "after");
+          .withParameters("shard", "node", "page", "bytes", "sum-only", "after", "content");
   public static final AdminRoute<Void, byte[]> LEADERLESS_ROWS =
       route("GET /admin/cuts/leaderless/{id}/rows", ALL, Void.class, byte[].class)
           .withParameters("from64", "bytes", "sum-only");
@@ -229,6 +229,43 @@ public final class AdminRoutes {
       route("POST /admin/restores/progress", ALL, RunProgress.class, RestoreInfo.class, "backup");
   public static final AdminRoute<RunFailure, RestoreInfo> REPORT_FAILURE =
       route("POST /admin/restores/failure", ALL, RunFailure.class, RestoreInfo.class, "backup");
+
+  public static final AdminRoute<Void, StandbyList> STANDBYS =
+      route("GET /admin/standbys", VIEW, Void.class, StandbyList.class, "standbys");
+
+  /** With {@code after}, the number of requests that the caller knows of, it may be repeated. */
+  public static final AdminRoute<Void, StandbyInfo> SWITCH_TO_STANDBY =
+      route("POST /admin/standbys/{id}/switch", ALL, Void.class, StandbyInfo.class, "switches")
+          .withParameters("after");
+
+  /**
+   * It has to be repeated while the phase is {@code promoting}. Only a copier says {@code
+   * switched}.
+   */
+  public static final AdminRoute<Void, StandbyInfo> PROMOTE_STANDBY =
+      route("POST /admin/standbys/{id}/promote", ALL, Void.class, StandbyInfo.class, "switches")
+          .withParameters("force", "switched");
+
+  public static final AdminRoute<Void, ResourceId> DELETE_STANDBY =
+      route("DELETE /admin/standbys/{id}", ALL, Void.class, ResourceId.class, "id");
+
+  // The requests of a standby's copier. Their JSON is that of the nodes' own records.
+  public static final AdminRoute<Void, JsonNode> NAME_STATE =
+      route("GET /admin/copier/names/{name}", ALL, Void.class, JsonNode.class, "settled");
+  public static final AdminRoute<byte[], JsonNode> COPIER_COMMAND =
+      route("POST /admin/copier/names/{name}", ALL, byte[].class, JsonNode.class, "settled");
+  public static final AdminRoute<byte[], ResourceId> BEGIN_STANDBY =
+      route("POST /admin/copier/standbys", ALL, byte[].class, ResourceId.class, "id");
+  public static final AdminRoute<Void, JsonNode> SETTLE_ROUND =
+      route("POST /admin/copier/standbys/{id}/settle", ALL, Void.class, JsonNode.class, "done")
+          .withParameters("round");
+
+  /**
+   * With {@code from} and {@code to}, the rows are the records of retries of that range of hashes.
+   */
+  public static final AdminRoute<byte[], Void> STAGE_ROWS =
+      route("POST /admin/copier/standbys/{id}/rows", ALL, byte[].class, Void.class)
+          .withParameters("round", "from", "to");
 
   private AdminRoutes() {}
 

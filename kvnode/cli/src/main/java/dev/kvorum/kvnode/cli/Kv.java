@@ -32,6 +32,7 @@ import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.FileArguments;
 import dev.kvorum.kvnode.cli.shell.NodeProgram;
 import dev.kvorum.kvnode.cli.shell.VerbGroup;
+import dev.kvorum.kvnode.cli.standby.Standbys;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -81,7 +82,7 @@ import picocli.CommandLine.ScopeType;
       "            3 refused or unreachable, 4 a write's outcome is unknown,",
       "            5 done, but the output could not be written, 6 a lock was lost,",
       "            7 a user or a token was changed, but not all nodes have confirmed it;",
-      "            8 a backup or a restore was refused, and a repeat would be refused too."
+      "            8 a backup, a restore or a standby was refused, and a repeat would be refused too."
     })
 public final class Kv extends VerbGroup {
 
@@ -141,6 +142,7 @@ public final class Kv extends VerbGroup {
     verbs.put("import", () -> new Import(commandEnvironment));
     verbs.put("export", () -> new Export(commandEnvironment));
     verbs.put("backup", () -> Backup.commandLine(commandEnvironment, node));
+    verbs.put("standby", () -> Standbys.commandLine(commandEnvironment));
     verbs.put("status", () -> new Status(commandEnvironment));
     verbs.put("console", () -> new Console(commandEnvironment));
     verbs.put("top", () -> new Top(commandEnvironment));

@@ -4,11 +4,13 @@ import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.ShardLoss;
+import dev.kvorum.kvnode.shard.machine.entry.StandbyEntry;
 import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import dev.kvorum.kvnode.shard.machine.read.LockPage;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 
 /** The requests of backups and restores that reach all shards, on any node. Its methods block. */
 public interface BackupControl {
@@ -26,6 +28,14 @@ public interface BackupControl {
 
   /** As {@link #cut}, of keyspaces whose history keeps renewals, and beside the cut of a backup. */
   Cut cutForIncrement(List<String> keyspaces);
+
+  /** As {@link #cut}, of one keyspace and beside the cuts of backups. It makes one attempt. */
+  Cut cutForStandby(String keyspace);
+
+  /**
+   * Sends each of some shards of a standby its entry, and returns their outcomes in the same order.
+   */
+  List<Outcome.OfWrite> send(SequencedMap<Long, StandbyEntry> byShard);
 
   /** Reads a page from the node that has the view. */
   CutReply read(long node, CutRequest.ReadPage page);

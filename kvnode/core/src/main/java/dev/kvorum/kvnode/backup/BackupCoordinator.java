@@ -1,12 +1,14 @@
 package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.engine.ByteProgress;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.ShardLoss;
 import dev.kvorum.kvnode.meta.shards.PartitionKey;
 import dev.kvorum.kvnode.meta.shards.ShardTiles;
 import dev.kvorum.kvnode.shard.leaderless.LeaderlessStore;
+import dev.kvorum.kvnode.shard.machine.entry.StandbyEntry;
 import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import dev.kvorum.kvnode.shard.machine.read.LockPage;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
@@ -14,12 +16,14 @@ import dev.kvorum.kvnode.shard.replica.WriteHold.Purpose;
 import dev.kvorum.kvnode.shard.replica.background.BackgroundQueues;
 import dev.kvorum.kvnode.shard.replica.background.CopyProgress;
 import dev.kvorum.kvnode.shard.route.NodeContext;
+import dev.kvorum.kvnode.shard.route.Parallel;
 import dev.kvorum.kvnode.shard.route.Router;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +38,9 @@ public final class BackupCoordinator implements BackupControl {
   private static final long REFRESH_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long NOTICE_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long ROWS_NANOS = Duration.ofSeconds(20).toNanos();
+
+  /** Longer than an election, and short enough for another try within the pause of a switch. */
+  private static final long STANDBY_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final NodeContext node;
   private final CutRequestSender calls;
@@ -80,13 +87,27 @@ public final class BackupCoordinator implements BackupControl {
     return cut(keyspaces, KeyspaceSelection.Modes.INCREMENTAL);
   }
 
+  @Override
+  public Cut cutForStandby(String keyspace) {
+    if (!node.map().allows(FeatureLevel.STANDBYS)) {
+      throw new CutRefusedException(
+          CutRefusedException.Reason.UNAVAILABLE,
+          "a standby needs the upgrade of this cluster to be finished");
+    }
+    return attempt(newId(), List.of(keyspace), KeyspaceSelection.Modes.RAFT, Purpose.STANDBY);
+  }
+
+  private long newId() {
+    return new SplittableRandom(node.self() ^ node.clock().nanos() ^ node.clock().wallMillis())
+            .nextLong()
+        << CutAttempt.ATTEMPT_BITS;
+  }
+
   private Cut cut(List<String> keyspaces, KeyspaceSelection.Modes modes) {
-    var random =
-        new SplittableRandom(node.self() ^ node.clock().nanos() ^ node.clock().wallMillis());
-    long id = random.nextLong() << CutAttempt.ATTEMPT_BITS;
+    long id = newId();
     for (int attempt = 1; ; attempt++) {
       try {
-        return attempt(id + attempt, keyspaces, modes);
+        return attempt(id + attempt, keyspaces, modes, purpose(modes));
       } catch (CutRefusedException e) {
         if (e.reason() != CutRefusedException.Reason.UNAVAILABLE || attempt == ATTEMPTS) {
           throw e;
@@ -99,14 +120,14 @@ public final class BackupCoordinator implements BackupControl {
   }
 
   /** Shards are backed up by the map that this node has, also while meta has no majority. */
-  private Cut attempt(long id, List<String> names, KeyspaceSelection.Modes modes) {
+  private Cut attempt(long id, List<String> names, KeyspaceSelection.Modes modes, Purpose purpose) {
     node.local().refreshMap(node.clock().nanos() + REFRESH_NANOS);
     ClusterState state = node.map().state().orElseThrow();
     KeyspaceSelection keyspaces =
         names.isEmpty()
             ? KeyspaceSelection.all(state, modes)
             : KeyspaceSelection.named(state, names, modes);
-    return new CutAttempt(id, purpose(modes), node, calls).run(state, keyspaces);
+    return new CutAttempt(id, purpose, node, calls).run(state, keyspaces);
   }
 
   private static Purpose purpose(KeyspaceSelection.Modes modes) {
@@ -182,6 +203,15 @@ public final class BackupCoordinator implements BackupControl {
     }
     pace.rest(bytes, node.clock().nanos() - begun);
     return failure;
+  }
+
+  @Override
+  public List<Outcome.OfWrite> send(SequencedMap<Long, StandbyEntry> byShard) {
+    long deadline = node.clock().nanos() + STANDBY_NANOS;
+    return Parallel.map(
+        List.copyOf(byShard.entrySet()),
+        each -> router.send(each.getKey(), each.getValue(), deadline),
+        threads);
   }
 
   @Override

@@ -33,8 +33,8 @@ public record Cut(
   }
 
   /**
-   * @param reason {@code leaderless}, {@code dropped}, {@code new} while it is made or restored, or
-   *     {@code no-renewals} in an increment
+   * @param reason {@code leaderless}, {@code dropped}, {@code retired}, {@code new} while it is
+   *     made or restored, or {@code no-renewals} in an increment
    */
   public record LeftOut(String name, String reason) {}
 }

@@ -7,7 +7,6 @@ import dev.kvorum.kvnode.shard.machine.format.AttemptCodec;
 import dev.kvorum.kvnode.shard.machine.format.WireBuffer;
 import dev.kvorum.kvnode.shard.machine.query.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.read.LockPage;
-import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import dev.kvorum.kvnode.shard.replica.WriteHold.Purpose;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -41,11 +40,8 @@ public sealed interface CutRequest {
    * Asks for a page of a view.
    *
    * @param sumOnly whether the reply leaves the rows out
-   * @param after the positions in all hashes, for the keys that have changed since; none for all
-   *     keys
    */
-  record ReadPage(
-      long cut, long shard, int page, int bytesMax, boolean sumOnly, List<WatchPosition> after)
+  record ReadPage(long cut, long shard, int page, int bytesMax, boolean sumOnly, PageQuery query)
       implements CutRequest {}
 
   /** Asks for the rows of a range in a view. */
@@ -80,12 +76,17 @@ public sealed interface CutRequest {
             case BACKUP -> PeerRequestKind.CUT_HOLD;
             case INCREMENT -> PeerRequestKind.INCREMENT_HOLD;
             case SNAPSHOT -> PeerRequestKind.SNAPSHOT_HOLD;
+            case STANDBY -> PeerRequestKind.STANDBY_HOLD;
           };
       case Confirm _ -> PeerRequestKind.CUT_CONFIRM;
       case GetDecisions _ -> PeerRequestKind.CUT_DECISIONS;
       case SetCommits _ -> PeerRequestKind.CUT_COMMITS;
+      case ReadPage page when page.query().content() != PageQuery.Content.KEYS ->
+          PeerRequestKind.STANDBY_PAGE;
       case ReadPage page ->
-          page.after().isEmpty() ? PeerRequestKind.CUT_PAGE : PeerRequestKind.INCREMENT_PAGE;
+          page.query().after().isEmpty()
+              ? PeerRequestKind.CUT_PAGE
+              : PeerRequestKind.INCREMENT_PAGE;
       case Scan _ -> PeerRequestKind.SNAPSHOT_SCAN;
       case ReadLocks _ -> PeerRequestKind.UNDECIDED_LOCKS;
       case ForRecovery _ -> PeerRequestKind.RECOVERY;
@@ -111,9 +112,12 @@ public sealed interface CutRequest {
                   int page,
                   int bytesMax,
                   boolean sumOnly,
-                  List<WatchPosition> after) -> {
+                  PageQuery query) -> {
             out.u64(cut).u64(shard).u64(page).u64(bytesMax).u64(sumOnly ? 1 : 0);
-            yield after.isEmpty() ? out : out.positions(after);
+            if (kind() == PeerRequestKind.STANDBY_PAGE) {
+              out.u8(query.content().ordinal());
+            }
+            yield kind() == PeerRequestKind.CUT_PAGE ? out : out.positions(query.after());
           }
           case Scan(long cut, long shard, ScanRequest request) ->
               request.encode(out.u64(cut).u64(shard), true);
@@ -141,18 +145,19 @@ public sealed interface CutRequest {
         case INCREMENT_HOLD ->
             new Hold(in.getLong(), in.getLong(), in.getLong(), Purpose.INCREMENT);
         case SNAPSHOT_HOLD -> new Hold(in.getLong(), in.getLong(), in.getLong(), Purpose.SNAPSHOT);
+        case STANDBY_HOLD -> new Hold(in.getLong(), in.getLong(), in.getLong(), Purpose.STANDBY);
         case CUT_CONFIRM -> new Confirm(in.getLong(), in.getLong(), in.getLong());
         case CUT_DECISIONS ->
             new GetDecisions(in.getLong(), in.getLong(), AttemptCodec.attempts(in));
         case CUT_COMMITS -> new SetCommits(in.getLong(), in.getLong(), CutReply.Decisions.read(in));
-        case CUT_PAGE, INCREMENT_PAGE ->
+        case CUT_PAGE, INCREMENT_PAGE, STANDBY_PAGE ->
             new ReadPage(
                 in.getLong(),
                 in.getLong(),
                 (int) in.getLong(),
                 Math.clamp(in.getLong(), 1, RowPage.BYTES_MAX),
                 in.getLong() != 0,
-                kind == PeerRequestKind.CUT_PAGE ? List.of() : WireBuffer.positions(in));
+                query(kind, in));
         case SNAPSHOT_SCAN -> new Scan(in.getLong(), in.getLong(), ScanRequest.decode(in, true));
         case UNDECIDED_LOCKS ->
             new ReadLocks(
@@ -167,5 +172,15 @@ public sealed interface CutRequest {
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("a cut request of " + payload.length + " bytes", e);
     }
+  }
+
+  private static PageQuery query(PeerRequestKind kind, ByteBuffer in) {
+    int content = kind == PeerRequestKind.STANDBY_PAGE ? Byte.toUnsignedInt(in.get()) : 0;
+    if (content >= PageQuery.Content.values().length) {
+      throw new IllegalArgumentException("content " + content + ": from a newer version");
+    }
+    return new PageQuery(
+        PageQuery.Content.values()[content],
+        kind == PeerRequestKind.CUT_PAGE ? List.of() : WireBuffer.positions(in));
   }
 }

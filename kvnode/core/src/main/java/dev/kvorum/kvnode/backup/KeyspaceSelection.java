@@ -51,6 +51,9 @@ public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut)
     if (keyspace.isLeaderless() && modes != Modes.ALL) {
       return Optional.of("leaderless");
     }
+    if (keyspace.isRetired()) {
+      return Optional.of("retired");
+    }
     if (keyspace.settings().closed() && state.successor(keyspace.name()).isEmpty()) {
       return Optional.of("dropped");
     }
@@ -102,6 +105,11 @@ public record KeyspaceSelection(List<Keyspace> taken, List<Cut.LeftOut> leftOut)
               .formatted(name));
     }
 
+    if (keyspace.isRetired()) {
+      throw new CutRefusedException(
+          CutRefusedException.Reason.NO_SUCH_KEYSPACE,
+          "keyspace %s is retired, so that a standby can serve in its place".formatted(name));
+    }
     boolean isById = !keyspace.name().equals(name);
     if (state.isFounding(keyspace.name()) || keyspace.settings().loading() && !isById) {
       throw new CutRefusedException(

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * The views that this node keeps for cuts: of each shard one for a backup, one for an increment and
- * a few for snapshots, as each pins files or memory. A view is closed when its lease ends, so a
- * client that has died blocks no later cut. Thread-safe.
+ * a few for snapshots and for standbys, as each pins files or memory. A view is closed when its
+ * lease ends, so a client that has died blocks no later cut. Thread-safe.
  */
 public final class PinnedViews {
   /** How long the view of a backup is kept after the last request for its cut. */
@@ -28,6 +28,9 @@ public final class PinnedViews {
 
   /** For each node that asks: only that one knows the users, and shares the views among them. */
   private static final int SNAPSHOTS_MAX = SnapshotScans.OPEN_MAX + SnapshotScans.OPEN_RESERVE;
+
+  /** A keyspace may have several standbys, and each compares one cut while it copies the next. */
+  private static final int STANDBY_VIEWS_MAX = 8;
 
   /** How long a view waits for its confirmation. */
   private static final long UNCONFIRMED_NANOS = 4 * WriteHold.NANOS_MAX;
@@ -52,10 +55,15 @@ public final class PinnedViews {
 
   /** Whether a cut may have a view of a shard. That of an earlier attempt makes room for it. */
   synchronized boolean hasRoom(long node, CutRequest.Hold hold) {
-    return hold.purpose() == Purpose.SNAPSHOT
-        ? hasRoomForSnapshot(node, hold.shard())
-        : views.stream()
-            .noneMatch(kept -> kept.isOf(hold.shard(), hold.purpose()) && !isReplaced(kept, hold));
+    long others =
+        views.stream()
+            .filter(kept -> kept.isOf(hold.shard(), hold.purpose()) && !isReplaced(kept, hold))
+            .count();
+    return switch (hold.purpose()) {
+      case SNAPSHOT -> hasRoomForSnapshot(node, hold.shard());
+      case STANDBY -> others < STANDBY_VIEWS_MAX;
+      case BACKUP, INCREMENT -> others == 0;
+    };
   }
 
   synchronized boolean hasRoomForSnapshot(long node, long shard) {

@@ -7,7 +7,6 @@ import dev.kvorum.kvnode.shard.machine.query.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.read.ShardView;
 import dev.kvorum.kvnode.shard.machine.result.ShardScan;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
-import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +19,7 @@ public final class ShardViewPager implements AutoCloseable {
 
   /** The begin of a page. */
   private record Position(
-      int page, List<WatchPosition> after, byte[] key, RowChecksum sumBefore, long bytesBefore) {}
+      int page, PageQuery query, byte[] key, RowChecksum sumBefore, long bytesBefore) {}
 
   private final ShardView view;
   private final ShardView.Selection selection;
@@ -42,11 +41,11 @@ public final class ShardViewPager implements AutoCloseable {
    * was closed.
    */
   public synchronized Optional<RowPage> read(int page, int bytesMax) {
-    return position(page, List.of()).flatMap(position -> read(position, bytesMax));
+    return position(page, PageQuery.ALL_KEYS).flatMap(position -> read(position, bytesMax));
   }
 
   synchronized CutReply read(CutRequest.ReadPage request, int bytesMax) {
-    Optional<Position> position = position(request.page(), request.after());
+    Optional<Position> position = position(request.page(), request.query());
     if (position.isEmpty()) {
       return new CutReply.Gone();
     }
@@ -56,14 +55,14 @@ public final class ShardViewPager implements AutoCloseable {
         .orElseGet(CutReply.HistoryGone::new);
   }
 
-  private Optional<Position> position(int page, List<WatchPosition> after) {
+  private Optional<Position> position(int page, PageQuery query) {
     if (isClosed || !view.isReadable()) {
       return Optional.empty();
     }
     return page == 0
-        ? Optional.of(new Position(0, after, new byte[0], RowChecksum.ZERO, 0))
+        ? Optional.of(new Position(0, query, new byte[0], RowChecksum.ZERO, 0))
         : readable.stream()
-            .filter(each -> each.page() == page && each.after().equals(after))
+            .filter(each -> each.page() == page && each.query().equals(query))
             .findFirst();
   }
 
@@ -87,11 +86,22 @@ public final class ShardViewPager implements AutoCloseable {
 
   /** Empty if the history lacks changes that the page is to have. */
   private Optional<RowPage> read(Position position, int bytesMax) {
-    Optional<ShardView.Rows> rows =
-        position.after().isEmpty()
-            ? Optional.of(view.read(selection, position.key(), bytesMax))
-            : view.readChanges(selection, position.after(), position.key(), bytesMax);
-    return rows.map(found -> page(position, found));
+    return rows(position.query(), position.key(), bytesMax).map(found -> page(position, found));
+  }
+
+  private Optional<ShardView.Rows> rows(PageQuery query, byte[] from, int bytesMax) {
+    return switch (query.content()) {
+      case RETRY_RECORDS -> Optional.of(view.readRetryRecords(from, bytesMax));
+      case PERMANENT_KEYS -> Optional.of(view.read(selection, from, bytesMax).withoutTtls());
+      case KEYS, KEYS_AND_DEADLINES -> {
+        if (query.after().isEmpty()) {
+          yield Optional.of(view.read(selection, from, bytesMax));
+        }
+        yield query.content() == PageQuery.Content.KEYS
+            ? view.readChanges(selection, query.after(), from, bytesMax)
+            : view.readChangesAndDeadlines(selection, query.after(), from, bytesMax);
+      }
+    };
   }
 
   private RowPage page(Position position, ShardView.Rows found) {
@@ -105,7 +115,7 @@ public final class ShardViewPager implements AutoCloseable {
                 key ->
                     List.of(
                         position,
-                        new Position(position.page() + 1, position.after(), key, sum, readBytes)))
+                        new Position(position.page() + 1, position.query(), key, sum, readBytes)))
             .orElseGet(() -> List.of(position));
     return new RowPage(found.rows(), sum, found.next().isPresent());
   }

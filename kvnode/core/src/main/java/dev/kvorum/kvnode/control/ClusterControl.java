@@ -17,7 +17,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -223,6 +222,11 @@ public final class ClusterControl {
     return new RestoreRequests(this);
   }
 
+  /** Requests of the users and the copiers of standbys. */
+  public StandbyRequests standbys() {
+    return new StandbyRequests(this, new StandbyShards(this, clock));
+  }
+
   /** Reads and loads the rows of backups. */
   public BackupControl backups() {
     return remoteCalls.backups();
@@ -398,7 +402,7 @@ public final class ClusterControl {
   private ClusterState awaitState(Predicate<ClusterState> wanted, long deadline) {
     ClusterState now = map.state().orElseThrow();
     while (!wanted.test(now) && clock.nanos() - deadline < 0) {
-      LockSupport.parkNanos(this, POLL_NANOS);
+      clock.parkNanos(this, POLL_NANOS);
       now = map.state().orElseThrow();
     }
     return now;

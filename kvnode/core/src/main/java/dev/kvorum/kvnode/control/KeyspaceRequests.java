@@ -129,7 +129,7 @@ public final class KeyspaceRequests {
     return configure(
         keyspace,
         new KeyspaceCommand.SetReadOnly(keyspace, readOnly),
-        found -> found.settings().readOnly() == readOnly);
+        found -> found.wantsReadOnly() == readOnly);
   }
 
   private AdminRequestOutcome configure(

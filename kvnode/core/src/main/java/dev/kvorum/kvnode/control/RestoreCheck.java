@@ -96,6 +96,7 @@ public record RestoreCheck(ViewedReports reports, long nowMillis) {
   Optional<RequestRefusal> begin(ClusterState state, RestoreRequests.Plan plan) {
     return wrongDate(plan.backup())
         .or(() -> impossibleVersion(plan.backup()))
+        .or(() -> KeyspaceValidation.reserved(state, plan.name()))
         .or(() -> plan.conditions().flatMap(own -> own.refusalToBegin(state, plan.name())))
         .or(
             () ->

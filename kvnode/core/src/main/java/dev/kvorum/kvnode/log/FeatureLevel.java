@@ -28,6 +28,9 @@ public final class FeatureLevel {
   /** Restores that delete themselves when their client is gone. */
   public static final int LEASED_RESTORES = 8;
 
+  /** Standbys, and their sources. */
+  public static final int STANDBYS = 8;
+
   /** The newest one that this build knows. */
   public static final int NEWEST = 8;
 

@@ -203,9 +203,23 @@ public record ClusterState(
         || keyspace(keyspace).filter(found -> found.settings().loading()).isPresent();
   }
 
-  /** Whether no keyspace has a name or awaits it. */
+  /** Whether no keyspace has a name or awaits it, and no standby reserves it (safety rule F6). */
   public boolean isFree(String name) {
-    return keyspace(name).isEmpty() && successor(name).isEmpty();
+    return keyspace(name).isEmpty() && successor(name).isEmpty() && standbysOf(name).isEmpty();
+  }
+
+  /** Those that get a name when they are promoted, the oldest first. */
+  public List<Keyspace> standbysOf(String name) {
+    return keyspaces.stream()
+        .filter(keyspace -> keyspace.standby().isWaiting() && keyspace.plainName().equals(name))
+        .toList();
+  }
+
+  /**
+   * Whether another cluster is to serve a name: its keyspace is retired, or only a standby has it.
+   */
+  public boolean isServedElsewhere(String name) {
+    return keyspace(name).map(Keyspace::isRetired).orElseGet(() -> !standbysOf(name).isEmpty());
   }
 
   /** The keyspace that takes a name as soon as the one that has it is closed. */

@@ -3,6 +3,8 @@ package dev.kvorum.kvnode.meta;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.json.OmittedIfDefault;
 import dev.kvorum.kvnode.meta.shards.ShardSettings;
+import dev.kvorum.kvnode.meta.standby.Handover;
+import dev.kvorum.kvnode.meta.standby.Standby;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -26,6 +28,8 @@ import java.util.regex.Pattern;
  * @param logWrites whether nodes log the writes that clients send them
  * @param leaseEndMillis while it is copied from a running cluster: the date after which the client
  *     of that copy counts as gone; otherwise 0
+ * @param standby its state as a standby, which is named like a keyspace that is to replace another
+ * @param handover its state as the source of a switch
  */
 public record Keyspace(
     String name,
@@ -41,7 +45,9 @@ public record Keyspace(
     @OmittedIfDefault KeyspaceMode mode,
     @OmittedIfDefault boolean awaitsName,
     @OmittedIfDefault boolean logWrites,
-    @OmittedIfDefault long leaseEndMillis) {
+    @OmittedIfDefault long leaseEndMillis,
+    @OmittedIfDefault Standby standby,
+    @OmittedIfDefault Handover handover) {
   /** The id of the keyspace that the cluster was formed with. */
   public static final long FIRST = 0;
 
@@ -78,7 +84,9 @@ public record Keyspace(
         mode,
         false,
         false,
-        0);
+        0,
+        Standby.NONE,
+        Handover.NONE);
   }
 
   /** The keyspace that a cluster is formed with. */
@@ -109,9 +117,26 @@ public record Keyspace(
     return name.indexOf(DROPPED) >= 0;
   }
 
-  /** Whether it is being restored, and nobody has asked to open it. */
+  /**
+   * Whether it is being restored, and nobody has asked to open it. After its first copy, a standby
+   * is out of reach for the commands of restores (safety rule F5).
+   */
   public boolean takesRows() {
-    return settings.loading() && !awaitsName;
+    return settings.loading() && !awaitsName && !hasFirstCopy();
+  }
+
+  private boolean hasFirstCopy() {
+    return standby.isWaiting() && standby.phase() != Standby.Phase.COPYING;
+  }
+
+  /** Whether it is closed for a standby, and keeps its name. */
+  public boolean isRetired() {
+    return handover.phase() == Handover.Phase.RETIRED && !isDropped();
+  }
+
+  /** Whether a user has made it read-only, and not only a switch. */
+  public boolean wantsReadOnly() {
+    return handover.isPaused() ? handover.wasReadOnly() : settings.readOnly();
   }
 
   /** Whether it has the name by which clients reach it. */
@@ -179,13 +204,30 @@ public record Keyspace(
     return change(copy -> copy.logWrites = logs);
   }
 
+  Keyspace with(Standby other) {
+    return change(copy -> copy.standby = other);
+  }
+
+  Keyspace with(Handover other) {
+    return change(copy -> copy.handover = other);
+  }
+
+  /** Neither paused nor retired. That doesn't open it. */
+  Keyspace withoutHandover() {
+    return with(settings.withReadOnly(wantsReadOnly())).with(handover.in(Handover.Phase.RESUMED));
+  }
+
   Keyspace leasedUntil(long millis) {
     return change(copy -> copy.leaseEndMillis = millis);
   }
 
   /** The keyspace when it is opened: its writes get versions above this one. */
   Keyspace openedAbove(long version) {
-    return with(settings.openAbove(version)).keptFor(0).awaitingName(false).leasedUntil(0);
+    return with(settings.openAbove(version))
+        .withoutHandover()
+        .keptFor(0)
+        .awaitingName(false)
+        .leasedUntil(0);
   }
 
   /** Its engine, its id and its mode stay for ever. */
@@ -206,7 +248,9 @@ public record Keyspace(
         mode,
         copy.awaitsName,
         copy.logWrites,
-        copy.leaseEndMillis);
+        copy.leaseEndMillis,
+        copy.standby,
+        copy.handover);
   }
 
   /** The members that may change. */
@@ -221,6 +265,8 @@ public record Keyspace(
     private boolean awaitsName;
     private boolean logWrites;
     private long leaseEndMillis;
+    private Standby standby;
+    private Handover handover;
 
     Copy(Keyspace keyspace) {
       name = keyspace.name;
@@ -233,6 +279,8 @@ public record Keyspace(
       awaitsName = keyspace.awaitsName;
       logWrites = keyspace.logWrites;
       leaseEndMillis = keyspace.leaseEndMillis;
+      standby = keyspace.standby;
+      handover = keyspace.handover;
     }
   }
 }

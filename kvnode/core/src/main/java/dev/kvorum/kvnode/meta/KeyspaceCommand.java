@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.meta.json.OmittedIfDefault;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
 import dev.kvorum.kvnode.meta.shards.ShardSettings;
+import dev.kvorum.kvnode.meta.standby.Handover;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -195,8 +196,16 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
 
     @Override
     public ClusterState applyUnversioned(ClusterState before) {
-      return changeOpen(
-          before, keyspace, found -> found.with(found.settings().withReadOnly(readOnly)));
+      return changeOpen(before, keyspace, this::change);
+    }
+
+    /** To take writes again ends the pause of a switch. Refusing them leaves it as it is. */
+    private Keyspace change(Keyspace found) {
+      Handover handover = found.handover();
+      if (readOnly && handover.isPaused()) {
+        return found.with(handover.readOnlyAfterwards());
+      }
+      return found.withoutHandover().with(found.settings().withReadOnly(readOnly));
     }
   }
 
@@ -240,7 +249,7 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
         before
             .withoutReshard(
                 keyspace.name(), "the keyspace is dropped", OperationImpact.NONE, atMillis)
-            .with(keyspace.with(keyspace.settings().close()).keptFor(keepHours));
+            .with(keyspace.with(keyspace.settings().close()).withoutHandover().keptFor(keepHours));
     return LossCommand.replaceFenced(closing, keyspace.name(), atMillis);
   }
 

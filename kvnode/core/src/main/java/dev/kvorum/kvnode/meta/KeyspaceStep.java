@@ -96,9 +96,16 @@ public sealed interface KeyspaceStep extends MetaCommand.StateChange {
     public ClusterState applyUnversioned(ClusterState before) {
       return before
           .keyspace(keyspace)
-          .filter(found -> isPossible(before, found) && before.successor(found.name()).isEmpty())
+          .filter(found -> isDue(before, found))
           .map(found -> free(before, found))
           .orElse(before);
+    }
+
+    /** A retired keyspace keeps its name until another keyspace takes it. */
+    public static boolean isDue(ClusterState state, Keyspace keyspace) {
+      return isPossible(state, keyspace)
+          && state.successor(keyspace.name()).isEmpty()
+          && !keyspace.isRetired();
     }
 
     private static ClusterState free(ClusterState before, Keyspace found) {

@@ -98,7 +98,29 @@ public final class KeyspaceValidation {
   public static Optional<RequestRefusal> nameTaken(ClusterState state, String name) {
     return state.isFree(name)
         ? Optional.empty()
-        : refuseAsConflict("there is a keyspace %s already".formatted(name));
+        : reserved(state, name)
+            .or(() -> refuseAsConflict("there is a keyspace %s already".formatted(name)));
+  }
+
+  /**
+   * Refuses a name that a standby is to get, unless that standby's source has it (safety rule F6).
+   */
+  public static Optional<RequestRefusal> reserved(ClusterState state, String name) {
+    return state.standbysOf(name).stream()
+        .findFirst()
+        .filter(_ -> state.isServedElsewhere(name))
+        .map(
+            standby ->
+                RequestRefusal.conflict(
+                    "standby %d is to get the name %s: promote or delete it, or choose another name"
+                        .formatted(standby.id(), name)));
+  }
+
+  /** Safety rule F5. */
+  private static Optional<RequestRefusal> isStandby(Keyspace keyspace) {
+    return keyspace.standby().isWaiting()
+        ? refuseAsConflict("it is a standby, which only 'kv standby' promotes or deletes")
+        : Optional.empty();
   }
 
   /** Settings can be changed while a keyspace is open. */
@@ -108,7 +130,14 @@ public final class KeyspaceValidation {
 
   private static Optional<RequestRefusal> notOpen(Keyspace keyspace) {
     if (keyspace.settings().loading()) {
-      return refuseAsConflict("it is being restored from a backup: wait until that has ended");
+      return isStandby(keyspace)
+          .or(
+              () ->
+                  refuseAsConflict(
+                      "it is being restored from a backup: wait until that has ended"));
+    }
+    if (keyspace.isRetired()) {
+      return refuseAsConflict("it is retired, so that a standby can serve in its place");
     }
     return keyspace.settings().closed()
         ? refuseAsConflict(keyspace.isDropped() ? "it is dropped: undrop it first" : CLOSING)
@@ -131,7 +160,7 @@ public final class KeyspaceValidation {
             .isPresent();
     return found.get().awaitsName() || mayReopen
         ? awaited(found.get().plainName())
-        : Optional.empty();
+        : isStandby(found.get());
   }
 
   /** A restore writes to no keyspace but its own, and deletes no other (safety rule B6). */
@@ -154,10 +183,11 @@ public final class KeyspaceValidation {
       return refuseAsConflict(
           found.get().settings().closed() ? CLOSING : "it has its name already");
     }
-    return state
-        .restores()
-        .guard(keyspace)
-        .flatMap(guard -> guard.refusalToSwap(state, name))
+    return isStandby(found.get())
+        .or(() -> reserved(state, name))
+        .or(
+            () ->
+                state.restores().guard(keyspace).flatMap(guard -> guard.refusalToSwap(state, name)))
         .or(() -> notServingYet(state, found.get()))
         .or(() -> otherMode(state, name, found.get().mode()))
         .or(() -> state.successor(name).flatMap(_ -> awaited(name)))

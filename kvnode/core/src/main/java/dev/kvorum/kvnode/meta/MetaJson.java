@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.InjectableValues;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
@@ -27,6 +28,8 @@ import dev.kvorum.kvnode.meta.shards.DeletionBounds;
 import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
 import dev.kvorum.kvnode.meta.shards.ShardComparison;
 import dev.kvorum.kvnode.meta.shards.ShardSettings;
+import dev.kvorum.kvnode.meta.standby.Handover;
+import dev.kvorum.kvnode.meta.standby.Standby;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -63,6 +66,8 @@ public final class MetaJson {
                   .addValue(KeyspaceMode.class, KeyspaceMode.RAFT)
                   .addValue(HistoryKeeps.class, HistoryKeeps.KEYS)
                   .addValue(Restores.class, Restores.NONE)
+                  .addValue(Standby.class, Standby.NONE)
+                  .addValue(Handover.class, Handover.NONE)
                   .addValue(Recoveries.class, Recoveries.NONE)
                   .addValue(DeletionBounds.class, DeletionBounds.NONE)
                   .addValue(ShardComparison.class, ShardComparison.NONE)
@@ -126,6 +131,8 @@ public final class MetaJson {
             KeyspaceMode.RAFT,
             HistoryKeeps.KEYS,
             Restores.NONE,
+            Standby.NONE,
+            Handover.NONE,
             Recoveries.NONE,
             DeletionBounds.NONE,
             ShardComparison.NONE,
@@ -160,8 +167,18 @@ public final class MetaJson {
    * version wrote them.
    */
   public static <T> T decode(byte[] bytes, Class<T> type) {
+    return decode(bytes, type, JSON.reader());
+  }
+
+  /** As {@link #decode}, for the answer of another cluster, whose version may add members. */
+  public static <T> T decodeKnownMembers(byte[] bytes, Class<T> type) {
+    return decode(
+        bytes, type, JSON.reader().without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES));
+  }
+
+  private static <T> T decode(byte[] bytes, Class<T> type, ObjectReader reader) {
     try {
-      return Optional.ofNullable(JSON.readValue(bytes, type))
+      return Optional.ofNullable(reader.readValue(bytes, type))
           .orElseThrow(
               () -> new IllegalArgumentException("not a " + type.getSimpleName() + ": null"));
     } catch (IOException e) {

@@ -38,6 +38,7 @@ public record RestoreConditions(List<UUID> cluster, List<Long> replaces, List<Re
             () ->
                 state.keyspaces().stream()
                     .filter(other -> other.plainName().equals(name) && other.settings().loading())
+                    .filter(other -> !other.standby().isWaiting())
                     .findFirst()
                     .map(
                         other ->

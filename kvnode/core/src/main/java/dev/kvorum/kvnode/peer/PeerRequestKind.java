@@ -31,6 +31,8 @@ public enum PeerRequestKind {
   INCREMENT_PAGE(0x99, Handler.CUTS),
   UNDECIDED_LOCKS(0x9A, Handler.CUTS),
   RECOVERY(0x9B, Handler.CUTS),
+  STANDBY_HOLD(0x9C, Handler.CUTS),
+  STANDBY_PAGE(0x9D, Handler.CUTS),
 
   OVERVIEW(0x8A, Handler.OVERVIEW),
   COMPARISON_PROPOSE(0x8B, Handler.COMPARISONS),

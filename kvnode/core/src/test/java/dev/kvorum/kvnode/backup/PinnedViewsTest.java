@@ -139,9 +139,18 @@ class PinnedViewsTest {
             new CutRequest.GetDecisions(-1, 2, List.of(attempt)),
             new CutRequest.SetCommits(-1, 2, decisions),
             new CutRequest.Confirm(-1, 2, 3),
-            new CutRequest.ReadPage(-1, 2, 3, 4, true, List.of()),
+            new CutRequest.ReadPage(-1, 2, 3, 4, true, PageQuery.ALL_KEYS),
             new CutRequest.ReadPage(
-                -1, 2, 3, 4, true, List.of(new WatchPosition(HashRange.ALL, 5, 6))),
+                -1, 2, 3, 4, true, PageQuery.of(PageQuery.Content.RETRY_RECORDS)),
+            new CutRequest.Hold(-1, 2, 3, Purpose.STANDBY),
+            new CutRequest.ReadPage(
+                -1,
+                2,
+                3,
+                4,
+                true,
+                new PageQuery(
+                    PageQuery.Content.KEYS, List.of(new WatchPosition(HashRange.ALL, 5, 6)))),
             new CutRequest.Hold(-1, 2, 3, Purpose.INCREMENT),
             new CutRequest.Renew(-1),
             new CutRequest.Release(-1))) {

@@ -6,6 +6,8 @@ import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.shards.ShardSettings;
+import dev.kvorum.kvnode.meta.standby.Handover;
+import dev.kvorum.kvnode.meta.standby.Standby;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -33,7 +35,9 @@ class DroppedKeyspaceTimerTest {
             KeyspaceMode.RAFT,
             false,
             false,
-            0),
+            0,
+            Standby.NONE,
+            Handover.NONE),
         new Keyspace(
             "b",
             EngineKind.MEMORY,
@@ -48,7 +52,9 @@ class DroppedKeyspaceTimerTest {
             KeyspaceMode.RAFT,
             false,
             false,
-            0));
+            0,
+            Standby.NONE,
+            Handover.NONE));
   }
 
   @Test

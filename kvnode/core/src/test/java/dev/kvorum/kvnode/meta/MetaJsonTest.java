@@ -21,6 +21,10 @@ import dev.kvorum.kvnode.meta.shards.DifferingKey;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
 import dev.kvorum.kvnode.meta.shards.ShardComparison;
+import dev.kvorum.kvnode.meta.standby.Handover;
+import dev.kvorum.kvnode.meta.standby.Standby;
+import dev.kvorum.kvnode.meta.standby.StandbyCut;
+import dev.kvorum.kvnode.meta.standby.StandbySource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -285,6 +289,32 @@ class MetaJsonTest {
         RestoreRecordCommandTest.start(run, "default"),
         new RestoreRecordCommand.Progress(run, 1, 5, AT),
         new RestoreRecordCommand.Fail(run, "a part is missing", AT),
+        new StandbyCommand.Begin(
+            KeyspaceCommandTest.create("default", 1),
+            17,
+            new StandbySource(new UUID(1, 2), 3, "orders"),
+            99),
+        new StandbyCommand.AskSwitch(1, 0, AT),
+        new StandbyCommand.EndRounds(1),
+        new StandbyCommand.Promote(1, Standby.Phase.FORCED, AT),
+        new StandbyCommand.Delete(1, AT),
+        new CopierCommand.OpenRound(1, 2, 99, AT),
+        new CopierCommand.CommitRound(
+            1,
+            new StandbyCut(
+                3,
+                AT,
+                AT - 5,
+                AT + 5,
+                List.of(new StandbyCut.Position(HashRange.ALL, 17, 4)),
+                new StandbyCut.Settings(1, 2, HistoryKeeps.RENEWALS, 3, true)),
+            99,
+            AT),
+        new CopierCommand.Report(1, 99, 3, "no node answers", false, AT),
+        new CopierCommand.FailSwitch(1, 1, "it took too long"),
+        new CopierCommand.Pause(1, 0, new Handover.Heir(new UUID(1, 2), 3, 1), AT),
+        new CopierCommand.Resume(1, 1),
+        new CopierCommand.Retire(1, 1, AT),
         PUT_USER,
         ADD_TOKEN,
         new UserCommand.RevokeToken(2, "000000000001"),

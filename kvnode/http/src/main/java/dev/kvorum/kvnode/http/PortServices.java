@@ -20,8 +20,10 @@ import dev.kvorum.kvnode.http.common.Service;
 import dev.kvorum.kvnode.http.console.ConsoleFiles;
 import dev.kvorum.kvnode.http.console.ConsoleService;
 import dev.kvorum.kvnode.http.kv.AwaitedRestore;
+import dev.kvorum.kvnode.http.kv.KvPath;
 import dev.kvorum.kvnode.http.kv.KvService;
 import dev.kvorum.kvnode.http.kv.RoutesService;
+import dev.kvorum.kvnode.http.kv.ServedElsewhere;
 import dev.kvorum.kvnode.http.kv.UsageFilter;
 import dev.kvorum.kvnode.http.kv.WaitService;
 import dev.kvorum.kvnode.http.kv.WatchService;
@@ -114,16 +116,25 @@ final class PortServices {
     keys =
         new AwaitedRestore(
             cluster::state,
-            gate.guard(filter.ofKeys(new RoutesService(node, options.limits(), kv))));
+            new ServedElsewhere(
+                cluster::state,
+                KvPath.ROOT,
+                gate.guard(filter.ofKeys(new RoutesService(node, options.limits(), kv)))));
     var watch = new WatchService(store, options.heap(), draining::get, metrics);
     watches =
-        new AwaitedRestore(cluster::state, gate.guard(filter.ofWatches(watch, draining::get)));
+        new AwaitedRestore(
+            cluster::state,
+            new ServedElsewhere(
+                cluster::state, "/watch/", gate.guard(filter.ofWatches(watch, draining::get))));
     admin = filter.ofAdmin(new AdminService(node, cluster, options, audit, metrics, usage));
     metricsService = filter.ofPublic("/metrics", new MetricsService(metrics));
     openApi = filter.ofPublic(OpenApiService.PATH, new OpenApiService());
     console = filter.ofPublic(ConsoleService.PATH, new ConsoleService(ConsoleFiles::bundled));
-    clientHealth = new HealthService(node, draining::get, HealthService.Detail.ADMIN_PORT_ONLY);
-    adminHealth = new HealthService(node, draining::get, HealthService.Detail.INCLUDED);
+    clientHealth =
+        new HealthService(
+            node, cluster::state, draining::get, HealthService.Detail.ADMIN_PORT_ONLY);
+    adminHealth =
+        new HealthService(node, cluster::state, draining::get, HealthService.Detail.INCLUDED);
   }
 
   Listener.Resources clientResources() {

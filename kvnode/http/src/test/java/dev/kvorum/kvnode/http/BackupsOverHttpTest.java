@@ -88,7 +88,7 @@ class BackupsOverHttpTest {
     String changes = ROWS + "&page=0&after=" + new WatchCursor(0, positions).text();
 
     assertAnswer(200, "", changes, "");
-    assertEquals(positions, servers.cluster.backups.pageRequests.getFirst().after());
+    assertEquals(positions, servers.cluster.backups.pageRequests.getFirst().query().after());
     assertAnswer(400, "after takes the cursor", changes + "x", "");
     String foreign = ROWS + "&page=0&after=" + new WatchCursor(5, positions).text();
     assertAnswer(400, "another keyspace", foreign, "");

@@ -16,11 +16,14 @@ import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.ShardLoss;
 import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.shard.machine.entry.StandbyEntry;
 import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import dev.kvorum.kvnode.shard.machine.read.LockPage;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -127,5 +130,15 @@ final class FakeBackups implements BackupControl {
   @Override
   public RecoveryPlan planRecovery(ClusterState state, ShardLoss loss) {
     return new RecoveryPlan(List.of(), List.of(), false);
+  }
+
+  @Override
+  public Cut cutForStandby(String keyspace) {
+    return cut(List.of(keyspace));
+  }
+
+  @Override
+  public List<Outcome.OfWrite> send(SequencedMap<Long, StandbyEntry> byShard) {
+    return Collections.nCopies(byShard.size(), new Outcome.Finished(HashRange.ALL));
   }
 }

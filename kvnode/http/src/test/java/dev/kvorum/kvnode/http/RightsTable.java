@@ -120,7 +120,7 @@ final class RightsTable {
   }
 
   private static String level(Call call) {
-    if (call.path().matches("/admin/(cuts|undecided).*")) {
+    if (call.path().matches("/admin/(cuts|undecided|copier).*")) {
       return "all";
     }
     if (List.of("GET", "HEAD", "OPTIONS").contains(call.method())) {

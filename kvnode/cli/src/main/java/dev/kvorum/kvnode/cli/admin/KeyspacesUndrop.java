@@ -30,6 +30,12 @@ final class KeyspacesUndrop extends AdminCommand implements Runnable {
       description = "Take the name from the keyspace that has it, which is kept for 7 days.")
   private boolean replaces;
 
+  @Option(
+      names = "--force",
+      description =
+          "Open a retired keyspace, although its standby may serve. Both then take writes.")
+  private boolean isForced;
+
   KeyspacesUndrop(CommandEnvironment commandEnvironment) {
     super(commandEnvironment);
   }
@@ -38,6 +44,9 @@ final class KeyspacesUndrop extends AdminCommand implements Runnable {
   public void run() {
     AdminClient client = target.newestClient(commandEnvironment);
     AdminRequest<KeyspaceInfo> request = AdminRoutes.UNDROP_KEYSPACE.of(KeyspaceSender.checked(id));
+    if (isForced) {
+      request = request.withParameter("force", true);
+    }
     var sender = new KeyspaceSender(client, commandEnvironment);
     AdminAnswer<KeyspaceInfo> restored =
         sender.settledUnlessLost(replaces ? request.withParameter("replace", true) : request);

@@ -47,8 +47,6 @@ public final class Backup extends VerbGroup implements ErrorListener {
 
   @Override
   public void failed(String error, String advice) {
-    TerminationMessage.write(
-        commandEnvironment,
-        Manifest.JSON.createObjectNode().put("error", error).put("advice", advice));
+    TerminationMessage.writeError(commandEnvironment, error, advice);
   }
 }

@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.cli.backup;
 
 import dev.kvorum.client.admin.AdminRequest;
+import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.client.call.PlainTransport;
 import dev.kvorum.client.call.Repetition;
@@ -9,6 +10,8 @@ import dev.kvorum.client.http.Endpoints;
 import dev.kvorum.client.http.Failure;
 import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.client.http.Response;
+import dev.kvorum.kvnode.backup.Cut;
+import dev.kvorum.kvnode.backup.CutShard;
 import dev.kvorum.kvnode.cli.admin.AdminAnswer;
 import dev.kvorum.kvnode.cli.admin.AdminTarget;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
@@ -16,39 +19,64 @@ import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Sends the many requests of a backup or a restore to admin ports, over connections that it keeps,
- * and prints why it waits. Thread-safe.
+ * Sends the many requests of a backup, a restore or a standby's copier to admin ports, over
+ * connections that it keeps, and prints why it waits. Thread-safe.
  */
-final class BackupClient implements AutoCloseable {
+public final class BackupClient implements AutoCloseable {
 
-  /** Longer than a node needs for the five attempts of a cut, or for the rows of one request. */
-  private static final Duration TIMEOUT_MIN = Duration.ofSeconds(45);
+  /**
+   * @param timeoutMin for the answer to one attempt
+   * @param outageMax for restarts and elections, once a node has answered
+   */
+  private record Patience(Duration timeoutMin, Duration outageMax) {
+    /** Longer than a node needs for the five attempts of a cut, or for the rows of one request. */
+    static final Patience LONG = new Patience(Duration.ofSeconds(45), Duration.ofSeconds(90));
 
-  /** For restarts and elections, once a node has answered. */
-  private static final Duration OUTAGE_MAX = Duration.ofSeconds(90);
+    static final Patience SHORT = new Patience(Duration.ofSeconds(12), Duration.ofSeconds(5));
+  }
 
   private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
 
   /** Jobs set it: some network plugins admit a new pod only after several seconds. */
   private static final String CONNECT_WAIT = "KVORUM_CONNECT_WAIT";
 
+  private final Endpoints ports;
+  private final CommandEnvironment commandEnvironment;
+  private final Patience patience;
   private final PlainTransport nodes;
   private final Duration connectWait;
   private final PrintStream err;
   private volatile boolean wasAnswered;
 
-  BackupClient(AdminTarget target, CommandEnvironment commandEnvironment) {
+  public BackupClient(AdminTarget target, CommandEnvironment commandEnvironment) {
     this(new Endpoints(target.endpoints(commandEnvironment), target.timeout()), commandEnvironment);
   }
 
   BackupClient(Endpoints ports, CommandEnvironment commandEnvironment) {
+    this(ports, commandEnvironment, Patience.LONG);
+  }
+
+  private BackupClient(Endpoints ports, CommandEnvironment commandEnvironment, Patience patience) {
+    this.ports = ports;
+    this.commandEnvironment = commandEnvironment;
+    this.patience = patience;
     err = commandEnvironment.err();
-    Duration timeout = ports.timeout().compareTo(TIMEOUT_MIN) > 0 ? ports.timeout() : TIMEOUT_MIN;
+    Duration timeout = Collections.max(List.of(ports.timeout(), patience.timeoutMin()));
     nodes = PlainTransport.sticky(new Endpoints(ports.all(), timeout));
     connectWait = connectWait(commandEnvironment.environment().getOrDefault(CONNECT_WAIT, ""));
+  }
+
+  /**
+   * Another client of the same nodes, for a caller that reports a failure and then tries again by
+   * itself.
+   */
+  public BackupClient impatient() {
+    return new BackupClient(ports, commandEnvironment, Patience.SHORT);
   }
 
   private static Duration connectWait(String text) {
@@ -62,7 +90,7 @@ final class BackupClient implements AutoCloseable {
                         "Write for example 30s."));
   }
 
-  static <T> T json(byte[] body, Class<T> type) {
+  public static <T> T json(byte[] body, Class<T> type) {
     try {
       return Manifest.JSON.readValue(body, type);
     } catch (IOException e) {
@@ -70,8 +98,17 @@ final class BackupClient implements AutoCloseable {
     }
   }
 
+  /** The request for a page of a shard in a cut. */
+  public static AdminRequest<byte[]> rowsOf(Cut cut, CutShard shard, int number) {
+    return AdminRoutes.CUT_ROWS
+        .of(cut.id())
+        .withParameter("shard", shard.id())
+        .withParameter("node", shard.node())
+        .withParameter("page", number);
+  }
+
   /** Sends a request that may be carried out twice, until a node serves or refuses it. */
-  byte[] repeat(AdminRequest<?> request) throws CallFailedException {
+  public byte[] repeat(AdminRequest<?> request) throws CallFailedException {
     return send(request, Repetition.ALWAYS);
   }
 
@@ -85,7 +122,7 @@ final class BackupClient implements AutoCloseable {
   }
 
   /** As {@link #repeatOrFail}, and reads the answer. */
-  <A> A read(AdminRequest<A> request) {
+  public <A> A read(AdminRequest<A> request) {
     return AdminAnswer.read(repeatOrFail(request), request.route().answer()).value();
   }
 
@@ -96,7 +133,7 @@ final class BackupClient implements AutoCloseable {
   }
 
   /** As {@link #once}, but on a connection that is open, even if its node may have gone. */
-  byte[] attempt(AdminRequest<?> request) throws CallFailedException {
+  public byte[] attempt(AdminRequest<?> request) throws CallFailedException {
     return send(request, Repetition.NEVER);
   }
 
@@ -137,12 +174,12 @@ final class BackupClient implements AutoCloseable {
       boolean goesOn =
           wasAnswered
               ? isRepeatable
-                  && begunAfter.compareTo(OUTAGE_MAX) < 0
+                  && begunAfter.compareTo(patience.outageMax()) < 0
                   && failure.problem().map(ProblemDetail::isOutage).orElse(true)
               : failure instanceof Failure.Unreachable && endedAfter.compareTo(connectWait) < 0;
       if (goesOn && !hasTold && (!wasAnswered || begunAfter.compareTo(SILENCE_MAX) >= 0)) {
         hasTold = true;
-        reportRetry(wasAnswered ? OUTAGE_MAX : connectWait, failure);
+        reportRetry(wasAnswered ? patience.outageMax() : connectWait, failure);
       }
       begunAfter = endedAfter;
       return goesOn;

@@ -16,7 +16,7 @@ import java.nio.file.NotDirectoryException;
 import java.util.Optional;
 
 /** Puts the failures of {@code kv backup} into words. */
-final class BackupFailures {
+public final class BackupFailures {
 
   private BackupFailures() {}
 
@@ -25,7 +25,7 @@ final class BackupFailures {
   }
 
   /** For a request whose outcome changes nothing about that of the command. */
-  static CommandFailedException of(CallFailedException failed) {
+  public static CommandFailedException of(CallFailedException failed) {
     Optional<ProblemDetail> problem = failed.problem();
     if (problem.isPresent()) {
       return failed.is("keyspace-not-found")

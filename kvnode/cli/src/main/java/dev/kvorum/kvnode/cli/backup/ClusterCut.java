@@ -64,9 +64,24 @@ final class ClusterCut implements CutSource {
   private ClusterCut(
       BackupClient admin, CutScope scope, Optional<Long> bytesPerSecond, PrintStream err)
       throws CallFailedException {
+    this(
+        admin,
+        BackupClient.json(admin.once(AdminRoutes.MAKE_CUT.with(scope)), Cut.class),
+        scope.keyspaces().isEmpty(),
+        bytesPerSecond,
+        err);
+  }
+
+  /** Takes over a cut that is made already. */
+  ClusterCut(
+      BackupClient admin,
+      Cut cut,
+      boolean isOfAllKeyspaces,
+      Optional<Long> bytesPerSecond,
+      PrintStream err) {
     this.admin = admin;
-    cut = BackupClient.json(admin.once(AdminRoutes.MAKE_CUT.with(scope)), Cut.class);
-    isOfAllKeyspaces = scope.keyspaces().isEmpty();
+    this.cut = cut;
+    this.isOfAllKeyspaces = isOfAllKeyspaces;
     rate =
         new BackgroundRate(
             OptionalLong.of(bytesPerSecond.orElse(BYTES_PER_SECOND_BESIDE_CLIENTS)),
@@ -116,11 +131,11 @@ final class ClusterCut implements CutSource {
   }
 
   static CutScope wholeScope(List<String> keyspaces) {
-    return new CutScope(keyspaces, Optional.of(true), Optional.empty());
+    return new CutScope(keyspaces, Optional.of(true), Optional.empty(), Optional.empty());
   }
 
   static CutScope incrementScope(List<String> keyspaces) {
-    return new CutScope(keyspaces, Optional.empty(), Optional.of(true));
+    return new CutScope(keyspaces, Optional.empty(), Optional.of(true), Optional.empty());
   }
 
   @Override
@@ -229,11 +244,7 @@ final class ClusterCut implements CutSource {
   }
 
   private AdminRequest<byte[]> rowsOf(CutShard shard, int number) {
-    return AdminRoutes.CUT_ROWS
-        .of(cut.id())
-        .withParameter("shard", shard.id())
-        .withParameter("node", shard.node())
-        .withParameter("page", number);
+    return BackupClient.rowsOf(cut, shard, number);
   }
 
   private RowPage get(AdminRequest<byte[]> request, CutShard shard) {

@@ -77,12 +77,12 @@ final class CutCopy implements RestoreSource {
     RowChecksum sum = RowChecksum.ZERO;
     for (int number = 0; ; number++) {
       RowPage page = page(shard, number);
-      sum = sum.plus(RowChecksum.of(page.rows()));
-      if (!sum.equals(page.sum())) {
+      if (!page.follows(sum)) {
         throw BackupFailures.failed(
             "rows of the source's shard %s were damaged on their way".formatted(shard.id()),
             "Try again.");
       }
+      sum = page.sum();
       readBytes += page.rows().stream().mapToLong(BackupRow::bytes).sum();
       sink.accept(page.rows());
       if (!page.more()) {

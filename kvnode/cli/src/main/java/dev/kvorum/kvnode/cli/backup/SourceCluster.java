@@ -68,12 +68,22 @@ public final class SourceCluster implements AutoCloseable {
   }
 
   /** Sends requests to the source. A failure says which of the two clusters has failed. */
-  public <T> T ask(Function<BackupClient, T> requests) {
+  <T> T ask(Function<BackupClient, T> requests) {
     try {
       return requests.apply(admin);
     } catch (CommandFailedException failed) {
-      throw isOther ? ofOtherCluster(failed) : failed;
+      throw labelled(failed);
     }
+  }
+
+  /** Another client, as {@link BackupClient#impatient} makes it. */
+  public BackupClient impatientClient() {
+    return admin.impatient();
+  }
+
+  /** Says in a failure of the source that it is the source's, if that is another cluster. */
+  public CommandFailedException labelled(CommandFailedException failed) {
+    return isOther ? ofOtherCluster(failed) : failed;
   }
 
   /**

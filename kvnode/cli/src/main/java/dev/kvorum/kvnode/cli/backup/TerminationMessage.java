@@ -13,11 +13,11 @@ import java.util.Comparator;
 import java.util.Map;
 
 /**
- * Leaves the result or the error of a verb of {@code kv backup} as one line of JSON in the file
- * that {@code KV_TERMINATION_LOG} names. Kubernetes copies {@code /dev/termination-log} into the
- * status of the pod.
+ * Leaves the result or the error of a verb of {@code kv backup} or {@code kv standby} as one line
+ * of JSON in the file that {@code KV_TERMINATION_LOG} names. Kubernetes copies {@code
+ * /dev/termination-log} into the status of the pod.
  */
-final class TerminationMessage {
+public final class TerminationMessage {
 
   private static final String VARIABLE = "KV_TERMINATION_LOG";
 
@@ -25,6 +25,13 @@ final class TerminationMessage {
   private static final int BYTES_MAX = 4_000;
 
   private TerminationMessage() {}
+
+  public static void writeError(
+      CommandEnvironment commandEnvironment, String error, String advice) {
+    write(
+        commandEnvironment,
+        Manifest.JSON.createObjectNode().put("error", error).put("advice", advice));
+  }
 
   /** A failure is only reported: a Job that fails would repeat what it has done. */
   static void write(CommandEnvironment commandEnvironment, ObjectNode message) {

@@ -1,12 +1,14 @@
 package dev.kvorum.kvnode.meta.balance;
 
 import dev.kvorum.kvnode.meta.ClusterState;
+import dev.kvorum.kvnode.meta.CopierCommand;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceStep;
 import dev.kvorum.kvnode.meta.LossCommand;
 import dev.kvorum.kvnode.meta.RestoreLeaseCommand;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.meta.standby.Handover;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -19,6 +21,7 @@ final class KeyspaceProgress {
   private static final List<BiFunction<BalancerContext, Keyspace, Optional<BalancerStep>>>
       CONCERNS =
           List.of(
+              KeyspaceProgress::resume,
               KeyspaceProgress::configure,
               KeyspaceProgress::foundAgain,
               KeyspaceProgress::foundSuccessor,
@@ -38,6 +41,16 @@ final class KeyspaceProgress {
                 CONCERNS.stream()
                     .flatMap(concern -> concern.apply(balancerContext, keyspace).stream()))
         .findFirst();
+  }
+
+  /** The copier that has paused the keyspace may be dead (safety rule F8). */
+  private static Optional<BalancerStep> resume(BalancerContext balancerContext, Keyspace keyspace) {
+    Handover handover = keyspace.handover();
+    return handover.isPaused() && Handover.isOver(handover.sinceMillis(), balancerContext.now())
+        ? balancerContext.commit(
+            new CopierCommand.Resume(keyspace.id(), handover.pause()),
+            "the switch of keyspace %s has taken too long".formatted(keyspace.name()))
+        : Optional.empty();
   }
 
   private static Optional<BalancerStep> configure(
@@ -118,8 +131,7 @@ final class KeyspaceProgress {
 
   private static Optional<BalancerStep> freeName(
       BalancerContext balancerContext, Keyspace keyspace) {
-    return KeyspaceStep.FreeName.isPossible(balancerContext.state(), keyspace)
-            && balancerContext.state().successor(keyspace.name()).isEmpty()
+    return KeyspaceStep.FreeName.isDue(balancerContext.state(), keyspace)
         ? balancerContext.commit(
             new KeyspaceStep.FreeName(keyspace.id()),
             "all shards of keyspace %s are closed".formatted(keyspace.name()))
@@ -151,9 +163,10 @@ final class KeyspaceProgress {
         : Optional.empty();
   }
 
+  /** A standby stays, so that its status shows that the copier is gone. */
   private static Optional<BalancerStep> abandon(
       BalancerContext balancerContext, Keyspace keyspace) {
-    return keyspace.isAbandonedAt(balancerContext.now())
+    return keyspace.isAbandonedAt(balancerContext.now()) && !keyspace.standby().isWaiting()
         ? balancerContext.commit(
             new RestoreLeaseCommand.Abandon(keyspace.id(), balancerContext.now()),
             "the copy into keyspace %s has ended unfinished".formatted(keyspace.name()))

@@ -46,7 +46,9 @@ final class ShardIndex {
   static ShardIndex of(ClusterState state) {
     Map<String, ShardTiles> keyspaces = new HashMap<>();
     for (Keyspace keyspace : state.keyspaces()) {
-      if (!keyspace.isDropped() && !state.hasNeverServed(keyspace.name())) {
+      if (!keyspace.isDropped()
+          && !keyspace.isRetired()
+          && !state.hasNeverServed(keyspace.name())) {
         keyspaces.put(keyspace.name(), ShardTiles.of(state.shardsOf(keyspace.name())));
       }
     }

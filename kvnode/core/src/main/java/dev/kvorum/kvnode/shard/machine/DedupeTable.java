@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.shard.machine;
 
 import dev.kvorum.kvnode.engine.Batch;
 import dev.kvorum.kvnode.engine.Engine;
+import dev.kvorum.kvnode.engine.HashedKey;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.shard.machine.command.IdempotencyKey;
 import dev.kvorum.kvnode.shard.machine.format.EngineKeys;
@@ -14,6 +15,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +40,7 @@ final class DedupeTable implements ShardTable {
   /** The heap for the record of a single write. */
   static final int RECORD_BYTES = 256;
 
-  private record Known(byte[] name, DedupeRecord record) {
+  record Known(byte[] name, DedupeRecord record) {
     byte[] engineKey() {
       return EngineKeys.dedupe(record.partition(), name);
     }
@@ -94,6 +96,20 @@ final class DedupeTable implements ShardTable {
     var known = new Known(key.bytes(), record);
     add(known);
     batch.put(known.engineKey(), record.encode());
+  }
+
+  /** Adds records of any age. Each replaces the one that its key has in the same partition. */
+  void replace(List<Known> records, Batch batch) {
+    if (records.isEmpty()) {
+      return;
+    }
+    Map<HashedKey, Known> all = new LinkedHashMap<>();
+    oldestFirst.forEach(known -> all.put(new HashedKey(known.engineKey()), known));
+    for (Known known : records) {
+      all.put(new HashedKey(known.engineKey()), known);
+      batch.put(known.engineKey(), known.record().encode());
+    }
+    rebuild(List.copyOf(all.values()));
   }
 
   /** Drops expired records, judged by the stamp of the entry that is being applied. */

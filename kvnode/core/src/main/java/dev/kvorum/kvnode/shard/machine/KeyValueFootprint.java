@@ -26,7 +26,9 @@ record KeyValueFootprint(RequestTables tables, TransactionTables transactions)
 
   @Override
   public long addedIdempotencyBytes(byte[] command) {
-    return addedRequestBytes(command) + TransactionTables.addedBytes(command);
+    return addedRequestBytes(command)
+        + TransactionTables.addedBytes(command)
+        + (long) CommandCodec.copiedRecordCount(command) * DedupeTable.RECORD_BYTES;
   }
 
   private long addedRequestBytes(byte[] command) {

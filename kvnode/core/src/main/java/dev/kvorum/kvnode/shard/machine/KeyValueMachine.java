@@ -19,6 +19,7 @@ import dev.kvorum.kvnode.shard.machine.entry.FillPosition;
 import dev.kvorum.kvnode.shard.machine.entry.LogCommand;
 import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
 import dev.kvorum.kvnode.shard.machine.entry.ShardCommandCodec;
+import dev.kvorum.kvnode.shard.machine.entry.StandbyEntry;
 import dev.kvorum.kvnode.shard.machine.entry.TimeCommand;
 import dev.kvorum.kvnode.shard.machine.entry.ValueBytes;
 import dev.kvorum.kvnode.shard.machine.format.BackupRow;
@@ -36,11 +37,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * The state machine of a shard. A shard consists of its {@link ShardState}, its {@link Counters},
- * and rows of each {@link RowKind} in its engine; {@link #tableOf} says what it keeps of them in
+ * and rows of each {@link RowKind} in its engine; {@link ShardTables} says what it keeps of them in
  * memory. It changes only by a {@link LogCommand}.
  *
  * <p>Whether the shard owns a key is decided when a command is applied, not when it is proposed
@@ -62,6 +62,7 @@ public final class KeyValueMachine implements StateMachine {
   private final ChangeIndex changeIndex;
   private final ChangeReader changeReader;
   private final DueRemovals removals;
+  private final StandbyRounds rounds;
   private final RequestTables requestTables = new RequestTables();
   private final TransactionTables transactions = new TransactionTables();
   private final List<ShardTable> tables;
@@ -99,23 +100,10 @@ public final class KeyValueMachine implements StateMachine {
     expiryMigration = new ExpiryIndexMigration(engine, expiryIndex, versionedValues);
     time = new ShardTime(expiryIndex, versionedValues);
     removals = new DueRemovals(this, expiryIndex, expiryMigration, changeIndex, requestTables);
+    rounds = new StandbyRounds(engine, expiryIndex, requestTables);
     readyEntries = new ReadyEntries(engine, shardLineage);
-    tables = Stream.of(RowKind.values()).flatMap(kind -> tableOf(kind).stream()).toList();
+    tables = new ShardTables(expiryMigration, requestTables, changeIndex, transactions, time).all();
     reload();
-  }
-
-  private Optional<ShardTable> tableOf(RowKind kind) {
-    return switch (kind) {
-      case VALUE, EXPIRY, CHANGED_VALUE -> Optional.empty(); // only the engine has these
-      case STATE -> Optional.of(expiryMigration); // the machine itself keeps the rest of the state
-      case IDEMPOTENCY_KEY -> Optional.of(requestTables.keys());
-      case CHANGE -> Optional.of(changeIndex); // only the watermarks of the history
-      case WRITER -> Optional.of(requestTables.writers());
-      case LOCKS -> Optional.of(transactions.locks());
-      case DECISION -> Optional.of(transactions.decisions());
-      case FENCE -> Optional.of(transactions.decisions().fences());
-      case TIME -> Optional.of(time);
-    };
   }
 
   @Override
@@ -281,6 +269,7 @@ public final class KeyValueMachine implements StateMachine {
       case LogCommand.Expire command -> applied.applied(first, expire(command, first));
       case TimeCommand command -> applied.applied(first, changeTime(command, first));
       case LogCommand.Load command -> applied.applied(first, load(command.rows(), first));
+      case StandbyEntry command -> applied.applied(first, follow(command, first));
       case FillPage page -> applied.applied(first, fill(page, first));
     }
   }
@@ -369,12 +358,33 @@ public final class KeyValueMachine implements StateMachine {
    */
   private WriteResult load(List<BackupRow> rows, Entry entry) {
     var batch = Batch.cold(entry.index());
-    if (state.filter(shard -> shard.takes(rows)).isEmpty()) {
+    if (state.filter(shard -> shard.takes(rows) && rounds.allowsLoad()).isEmpty()) {
       return refuse(batch);
     }
     advanceStamp(entry);
     rows.forEach(row -> VersionedValues.load(row, batch));
     return finish(batch);
+  }
+
+  /** {@code Replaced} says that the command has to be repeated. */
+  private WriteResult follow(StandbyEntry command, Entry entry) {
+    var batch = Batch.cold(entry.index());
+    if (!settingsOf(state).loading() || !rounds.takes(command)) {
+      engine.apply(batch);
+      return new WriteResult.Ended(new Outcome.Superseded());
+    }
+    if (counters.stampMillis() == 0) {
+      counters = counters.at(StandbyRounds.FIRST_STAMP_MILLIS);
+    } else {
+      advanceStamp(entry);
+    }
+    HashRange own = state.orElseThrow().range();
+    boolean isDone = rounds.apply(command, own, counters.stampMillis(), batch);
+    if (command instanceof StandbyEntry.Settle settle) {
+      skip(settle.dateMillis() - counters.stampMillis(), batch);
+    }
+    WriteResult unfinished = finish(batch);
+    return isDone ? new WriteResult.Ended(new Outcome.Finished(own)) : unfinished;
   }
 
   private WriteResult fill(FillPage page, Entry entry) {
@@ -487,6 +497,9 @@ public final class KeyValueMachine implements StateMachine {
 
   private void configure(ShardSettings settings, HashRange own, Batch batch) {
     time.configure(settings, batch);
+    if (!settings.loading()) {
+      rounds.end(batch);
+    }
     if (fillPosition.isDone()) {
       batch.delete(EngineKeys.FILL);
       fillPosition = FillPosition.NONE;

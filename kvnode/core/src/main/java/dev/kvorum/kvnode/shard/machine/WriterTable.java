@@ -112,6 +112,20 @@ final class WriterTable implements ShardTable {
     changed.add(writer);
   }
 
+  /** Adds records of any age, as a merge does. */
+  void join(Map<WriterId, WriterRecord> records, Batch batch) {
+    if (records.isEmpty()) {
+      return;
+    }
+    Map<WriterId, WriterRecord> all = new HashMap<>(oldestFirst);
+    records.forEach(
+        (id, record) ->
+            batch.put(
+                EngineKeys.writer(firstHash, id),
+                all.merge(id, record, WriterRecord::merge).encode()));
+    rebuild(all);
+  }
+
   /**
    * Ends a batch of entries. Each record is written once: a batch may have thousands of small
    * entries for the same large record.

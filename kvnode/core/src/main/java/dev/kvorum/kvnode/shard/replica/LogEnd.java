@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.shard.machine.entry.DeleteKeys;
 import dev.kvorum.kvnode.shard.machine.entry.FillPage;
 import dev.kvorum.kvnode.shard.machine.entry.LogCommand;
 import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
+import dev.kvorum.kvnode.shard.machine.entry.StandbyEntry;
 import dev.kvorum.kvnode.shard.machine.entry.TimeCommand;
 
 /**
@@ -44,7 +45,8 @@ public record LogEnd(LogPosition position, long lastWriteMillis) {
 
   private static boolean isWrite(Entry entry) {
     return switch (LogCommand.of(entry)) {
-      case LogCommand.Proposed _, LogCommand.Load _, FillPage _, DeleteKeys _ -> true;
+      case LogCommand.Proposed _, LogCommand.Load _, FillPage _, DeleteKeys _, StandbyEntry _ ->
+          true;
       case LogCommand.OfRaft _, ShardCommand _, LogCommand.Expire _, TimeCommand _ -> false;
     };
   }

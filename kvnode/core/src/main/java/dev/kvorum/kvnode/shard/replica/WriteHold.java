@@ -41,7 +41,8 @@ public final class WriteHold {
   public enum Purpose {
     BACKUP,
     INCREMENT,
-    SNAPSHOT
+    SNAPSHOT,
+    STANDBY
   }
 
   private final RaftCore core;

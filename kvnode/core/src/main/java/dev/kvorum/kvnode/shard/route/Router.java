@@ -17,6 +17,7 @@ import dev.kvorum.kvnode.shard.machine.command.WriteGroup;
 import dev.kvorum.kvnode.shard.machine.entry.CommandCodec;
 import dev.kvorum.kvnode.shard.machine.entry.DeleteKeys;
 import dev.kvorum.kvnode.shard.machine.entry.FillPage;
+import dev.kvorum.kvnode.shard.machine.entry.StandbyEntry;
 import dev.kvorum.kvnode.shard.machine.entry.StepCodec;
 import dev.kvorum.kvnode.shard.machine.entry.TimeCommand;
 import dev.kvorum.kvnode.shard.machine.format.BackupRow;
@@ -440,6 +441,18 @@ public final class Router implements KeyValueStore {
         shard, () -> CommandCodec.load(rows), PendingWrite.DiskSpace.USED, deadlineNanos);
   }
 
+  /** Changes a shard of a standby, which must own all keys of the entry. */
+  public Outcome.OfWrite send(long shard, StandbyEntry entry, long deadlineNanos) {
+    // A promotion must be possible on a full disk, and settling frees as much as it takes.
+    var space =
+        entry instanceof StandbyEntry.Settle
+            ? PendingWrite.DiskSpace.FREED
+            : PendingWrite.DiskSpace.USED;
+    return map.allows(FeatureLevel.STANDBYS)
+        ? sendToShard(shard, entry::encode, space, deadlineNanos)
+        : notAllowed(FeatureLevel.STANDBYS);
+  }
+
   /** Stores an encoded {@link FillPage} in the successor of a fenced shard. */
   public Outcome.OfWrite fill(long shard, byte[] page, long deadlineNanos) {
     return sendToShard(shard, page::clone, PendingWrite.DiskSpace.USED, deadlineNanos);
@@ -495,10 +508,11 @@ public final class Router implements KeyValueStore {
         .orElseGet(Outcome.NotAMember::new);
   }
 
-  /** Whether a keyspace is being created, restored, replaced or opened. */
+  /** Whether a keyspace is being created, restored, replaced, opened or switched. */
   private static boolean servesSoon(ClusterState state, String keyspace) {
     return state.hasNeverServed(keyspace)
         || state.successor(keyspace).isPresent()
+        || state.isServedElsewhere(keyspace)
         || state.keyspace(keyspace).filter(found -> found.settings().isOpen()).isPresent();
   }
 }

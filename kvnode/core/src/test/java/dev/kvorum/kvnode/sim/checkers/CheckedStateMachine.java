@@ -17,6 +17,7 @@ import dev.kvorum.kvnode.shard.machine.entry.DeleteKeys;
 import dev.kvorum.kvnode.shard.machine.entry.FillPage;
 import dev.kvorum.kvnode.shard.machine.entry.LogCommand;
 import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
+import dev.kvorum.kvnode.shard.machine.entry.StandbyEntry;
 import dev.kvorum.kvnode.shard.machine.entry.TimeCommand;
 import dev.kvorum.kvnode.shard.machine.result.WriteResult;
 import dev.kvorum.kvnode.sim.SimContext;
@@ -96,7 +97,7 @@ public record CheckedStateMachine(
       return entry.kind() == EntryKind.SHARD;
     }
     return switch (LogCommand.of(entry)) {
-      case ShardCommand _, LogCommand.Expire _, TimeCommand _, FillPage _ -> true;
+      case ShardCommand _, LogCommand.Expire _, TimeCommand _, FillPage _, StandbyEntry _ -> true;
       case LogCommand.OfRaft _, LogCommand.Proposed _, LogCommand.Load _, DeleteKeys _ -> false;
     };
   }

@@ -5,6 +5,7 @@ import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.CutReply;
 import dev.kvorum.kvnode.backup.CutRequest;
 import dev.kvorum.kvnode.backup.CutShard;
+import dev.kvorum.kvnode.backup.PageQuery;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.shard.machine.format.BackupRow;
@@ -40,7 +41,12 @@ public record CutRows(List<BackupRow> rows, RowChecksum sum) {
       for (int number = 0; page.more(); number++) {
         var request =
             new CutRequest.ReadPage(
-                id(cut), Long.parseLong(shard.id()), number, pageBytes, false, after);
+                id(cut),
+                Long.parseLong(shard.id()),
+                number,
+                pageBytes,
+                false,
+                new PageQuery(PageQuery.Content.KEYS, after));
         if (!(node.read(Long.parseUnsignedLong(shard.node()), request)
             instanceof CutReply.Page(byte[] encoded))) {
           return Optional.empty();

@@ -45,6 +45,8 @@ final class AdminRouter {
           AdminRoutes.START_RUN,
           AdminRoutes.BEGIN_RESTORE,
           AdminRoutes.LOAD_ROWS,
+          AdminRoutes.NAME_STATE,
+          AdminRoutes.STAGE_ROWS,
           AdminRoutes.FENCE_LOST_SHARDS,
           AdminRoutes.UNDECIDED_WRITES,
           AdminRoutes.ADD_TOKEN);

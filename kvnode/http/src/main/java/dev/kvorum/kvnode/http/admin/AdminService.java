@@ -37,7 +37,10 @@ public final class AdminService implements Gate.Guarded {
     new OutageService(cluster, overview.rounds()).bind(router);
     new TopService(cluster, new ClusterUsage(node, cluster, usage)).bind(router);
     new CutService(cluster, metrics, options.limits(), memory).bind(router);
-    new RestoreService(cluster, options.limits(), memory).bind(router);
+    var rows = new RowBodies(options.limits(), memory);
+    new RestoreService(cluster, rows).bind(router);
+    new StandbyService(cluster).bind(router);
+    new CopierService(cluster, rows).bind(router);
     new RestoreRecordService(cluster).bind(router);
   }
 

@@ -11,6 +11,7 @@ import dev.kvorum.kvnode.backup.CutRefusedException;
 import dev.kvorum.kvnode.backup.CutReply;
 import dev.kvorum.kvnode.backup.CutRequest;
 import dev.kvorum.kvnode.backup.LeaderlessPage;
+import dev.kvorum.kvnode.backup.PageQuery;
 import dev.kvorum.kvnode.backup.PinnedViews;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.control.ClusterControl;
@@ -19,10 +20,12 @@ import dev.kvorum.kvnode.http.common.CacheControl;
 import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.HttpResponse;
 import dev.kvorum.kvnode.http.common.Json;
+import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.http.common.Problem;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.metrics.Metrics;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.machine.result.Limit;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
@@ -31,6 +34,7 @@ import io.helidon.http.HeaderValues;
 import io.helidon.http.Status;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -78,6 +82,9 @@ final class CutService {
     try {
       Cut cut = cut(body, keyspaces);
       metrics.cutMade(TimeUnit.MICROSECONDS.toNanos(cut.pauseMicros()));
+      if (body.path("standby").booleanValue()) {
+        call.audit().markUnchanged(); // one comes every few seconds
+      }
       call.audit().add(cut.id() + " " + cut.keyspaces().stream().map(CutKeyspace::name).toList());
       return new Answer<>(Json.answer(Status.CREATED_201, Json.of(cut)));
     } catch (CutRefusedException e) {
@@ -88,6 +95,12 @@ final class CutService {
 
   private Cut cut(JsonNode body, List<String> keyspaces) {
     cluster.awaitDateCheck();
+    if (body.path("standby").booleanValue()) {
+      if (keyspaces.size() != 1) {
+        throw JsonRequestBody.bad("The cut for a standby has one keyspace.");
+      }
+      return cluster.backups().cutForStandby(keyspaces.getFirst());
+    }
     if (body.path("incremental").booleanValue()) {
       return cluster.backups().cutForIncrement(keyspaces);
     }
@@ -106,7 +119,7 @@ final class CutService {
         && !(names.isArray() && names.valueStream().allMatch(JsonNode::isTextual))) {
       throw JsonRequestBody.bad(FORM);
     }
-    if (Stream.of("leaderless", "incremental")
+    if (Stream.of("leaderless", "incremental", "standby")
         .anyMatch(flag -> body.has(flag) && !body.get(flag).isBoolean())) {
       throw JsonRequestBody.bad(FORM);
     }
@@ -132,7 +145,9 @@ final class CutService {
             Math.clamp(number(query, "page"), -1, Integer.MAX_VALUE),
             bytesMax(query),
             query.flag("sum-only"),
-            query.text("after").map(cursor -> positions(cursor, shard)).orElse(List.of()));
+            new PageQuery(
+                content(query),
+                query.text("after").map(cursor -> positions(cursor, shard)).orElse(List.of())));
     long node = number(query, "node");
     int bytes = page.sumOnly() ? 0 : RowPage.BYTES_MAX; // a small page may have one large row
     if (!pages.reserve(bytes, System.nanoTime() + limits.timeouts().request().toNanos())) {
@@ -143,6 +158,23 @@ final class CutService {
     } finally {
       pages.release(bytes);
     }
+  }
+
+  /** A node of an older version would not understand the request of another node for the others. */
+  private PageQuery.Content content(QueryParameters query) {
+    Optional<String> text = query.text("content");
+    if (text.isEmpty()) {
+      return PageQuery.Content.KEYS;
+    }
+    return Stream.of(PageQuery.Content.values())
+        .filter(content -> Labels.word(content).equals(text.get()))
+        .filter(_ -> ClusterService.requireMember(cluster.state()).level() >= FeatureLevel.STANDBYS)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                QueryParameters.bad(
+                    "content",
+                    "takes keys, keys-and-deadlines, permanent-keys or retry-records, from feature level 8 on."));
   }
 
   /** The view of a shard doesn't know its keyspace, so the map is asked. */
@@ -221,7 +253,7 @@ final class CutService {
         : RowPage.BYTES_MAX;
   }
 
-  private static long number(QueryParameters query, String name) {
+  static long number(QueryParameters query, String name) {
     String text = query.text(name).orElse("");
     try {
       return Long.parseUnsignedLong(text);

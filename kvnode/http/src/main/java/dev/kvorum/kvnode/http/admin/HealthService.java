@@ -8,12 +8,15 @@ import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.http.common.Problems;
 import dev.kvorum.kvnode.http.common.QueryParameters;
 import dev.kvorum.kvnode.http.common.Service;
+import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import dev.kvorum.kvnode.shard.route.NodeControl.NodeStatus;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerRequest;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Liveness, startup and readiness probes, for Kubernetes and others.
@@ -22,10 +25,12 @@ import java.util.function.BooleanSupplier;
  * curl http://127.0.0.1:9081/health/live
  * curl http://127.0.0.1:9081/health/started
  * curl http://127.0.0.1:9081/health/ready
+ * curl http://127.0.0.1:9081/health/keyspaces/default
  * }</pre>
  */
 public final class HealthService implements Service {
 
+  private static final String KEYSPACES = "/health/keyspaces/";
   private static final HttpResponse NOT_READY =
       Problems.answer(ProblemType.NOT_READY, "The same path of the admin port says why.");
 
@@ -36,11 +41,17 @@ public final class HealthService implements Service {
   }
 
   private final NodeControl node;
+  private final Supplier<Optional<ClusterState>> cluster;
   private final BooleanSupplier draining;
   private final Detail detail;
 
-  public HealthService(NodeControl node, BooleanSupplier draining, Detail detail) {
+  public HealthService(
+      NodeControl node,
+      Supplier<Optional<ClusterState>> cluster,
+      BooleanSupplier draining,
+      Detail detail) {
     this.node = node;
+    this.cluster = cluster;
     this.draining = draining;
     this.detail = detail;
   }
@@ -52,10 +63,12 @@ public final class HealthService implements Service {
       case "/health/live" -> AllowedMethods.read(request, () -> up("live"));
       case "/health/started" -> AllowedMethods.read(request, this::started);
       case "/health/ready" -> AllowedMethods.read(request, this::ready);
+      case String path when path.startsWith(KEYSPACES) ->
+          AllowedMethods.read(request, () -> serves(path.substring(KEYSPACES.length())));
       default ->
           Problems.answer(
               ProblemType.PATH_NOT_FOUND,
-              "There are /health/live, /health/started and /health/ready.");
+              "There are /health/live, /health/started, /health/ready and /health/keyspaces/NAME.");
     };
   }
 
@@ -86,6 +99,23 @@ public final class HealthService implements Service {
       case READY -> up("ready");
       case WAITING_TO_JOIN, STARTING, WARMING_UP, UNHEALTHY, DRAINING -> notYet(status);
     };
+  }
+
+  /**
+   * For a load balancer before a source and its standby. A keyspace that is read-only still serves.
+   */
+  private HttpResponse serves(String keyspace) {
+    return cluster
+            .get()
+            .filter(
+                state ->
+                    state.keyspace(keyspace).isPresent()
+                        && !state.isFounding(keyspace)
+                        && !state.isClosed(keyspace))
+            .isPresent()
+        ? ready()
+        : notReady(
+            "This cluster doesn't serve that keyspace: 'kv keyspaces list' shows its phase.");
   }
 
   private HttpResponse notYet(NodeStatus status) {

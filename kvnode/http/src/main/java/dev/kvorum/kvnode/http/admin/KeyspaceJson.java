@@ -43,10 +43,12 @@ final class KeyspaceJson {
         DurationText.of(Duration.ofMillis(keyspace.settings().historyMillis())),
         Labels.word(keyspace.settings().historyKeeps()),
         keyspace.logWrites(),
-        keyspace.settings().readOnly(),
+        keyspace.wantsReadOnly(),
         (int) ReplicationProgress.pendingShards(state, keyspace),
         keyspace.quotaBytes() > 0 ? Optional.of(keyspace.full()) : Optional.empty(),
-        keyspace.settings().closed() ? Optional.of(keyspace.hoursLeft()) : Optional.empty(),
+        keyspace.settings().closed() && !keyspace.isRetired()
+            ? Optional.of(keyspace.hoursLeft())
+            : Optional.empty(),
         bytes);
   }
 
@@ -57,6 +59,12 @@ final class KeyspaceJson {
     if (keyspace.isDropped()) {
       return "dropped";
     }
+    if (keyspace.isRetired()) {
+      return "retired";
+    }
+    if (keyspace.standby().isWaiting()) {
+      return "standby";
+    }
     if (keyspace.settings().closed()) {
       return "closing";
     }
@@ -65,6 +73,9 @@ final class KeyspaceJson {
     }
     if (keyspace.settings().loading()) {
       return "restoring";
+    }
+    if (keyspace.handover().isPaused()) {
+      return "switching";
     }
     return KeyspaceStep.Configure.isDoneIn(state, keyspace) ? "active" : "changing";
   }

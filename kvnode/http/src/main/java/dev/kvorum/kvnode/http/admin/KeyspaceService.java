@@ -57,8 +57,7 @@ final class KeyspaceService {
     router.on(AdminRoutes.RESHARD_PLAN, call -> reshardPlan(call.name(), call.query()));
     router.on(AdminRoutes.PUT_KEYSPACE, call -> put(call.name(), call.request(), call.audit()));
     router.on(AdminRoutes.DROP_KEYSPACE, call -> drop(call.name(), call.query(), call.audit()));
-    router.on(
-        AdminRoutes.UNDROP_KEYSPACE, call -> undrop(call.name(), call.query().flag("replace")));
+    router.on(AdminRoutes.UNDROP_KEYSPACE, call -> undrop(call.name(), call.query()));
   }
 
   private Answer<KeyspaceInfo> show(String name) {
@@ -320,10 +319,15 @@ final class KeyspaceService {
     return kept.toHours();
   }
 
-  private Answer<KeyspaceInfo> undrop(String id, boolean replaces) {
+  private Answer<KeyspaceInfo> undrop(String id, QueryParameters query) {
     Keyspace keyspace = known(state(), id);
+    if (keyspace.isRetired() && !query.flag("force")) {
+      return Answer.problem(
+          ProblemType.CHANGE_REFUSED,
+          "It is retired, and a standby may serve in its place. If you open it, both take writes that the other lacks. Make sure that the standby is gone, and add --force (?force=true).");
+    }
     AdminRequestOutcome outcome =
-        replaces && keyspace.isDropped()
+        query.flag("replace") && keyspace.isDropped()
             ? cluster.restores().replace(keyspace.id())
             : cluster.keyspaces().undrop(keyspace.id());
     return answer(outcome, Long.toString(keyspace.id()));

@@ -4,16 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.client.admin.ResourceId;
-import dev.kvorum.kvnode.admission.RequestMemory;
-import dev.kvorum.kvnode.admission.ValueMemory;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.control.AdminRequestOutcome;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.KeyspaceRequests;
 import dev.kvorum.kvnode.control.RestoreRequests;
 import dev.kvorum.kvnode.engine.ByteProgress;
-import dev.kvorum.kvnode.http.common.BodyReader;
-import dev.kvorum.kvnode.http.common.HttpLimits;
 import dev.kvorum.kvnode.http.common.Labels;
 import dev.kvorum.kvnode.http.common.ProblemType;
 import dev.kvorum.kvnode.meta.ClusterState;
@@ -23,14 +19,11 @@ import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.meta.RestoreRun;
 import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import dev.kvorum.kvnode.shard.machine.format.StoredValue;
-import dev.kvorum.kvnode.shard.machine.result.Limit;
-import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
 import io.helidon.webserver.http.ServerRequest;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -40,26 +33,12 @@ final class RestoreService {
   private static final HeaderName PROGRESS = HeaderNames.create(RowPage.PROGRESS_HEADER);
   private static final Pattern PROGRESS_FORM = Pattern.compile("(\\d{1,17})/(\\d{1,17})");
 
-  /** For a page, or one row with the largest key and value. */
-  private static final int ROWS_BYTES_MAX = RowPage.BYTES_MAX + (8 << 10);
-
-  /** Requests with rows at once; each has a thread for every shard that it writes to. */
-  private static final int LOADS_MAX = 8;
-
-  /** The heap has a body, its rows as objects, and their commands. */
-  private static final int BODY_COPIES = 6;
-
   private final ClusterControl cluster;
+  private final RowBodies bodies;
 
-  private final HttpLimits limits;
-  private final ValueMemory bodies;
-  private final Semaphore loads = new Semaphore(LOADS_MAX);
-
-  RestoreService(ClusterControl cluster, HttpLimits limits, RequestMemory memory) {
+  RestoreService(ClusterControl cluster, RowBodies bodies) {
     this.cluster = cluster;
-
-    this.limits = limits;
-    bodies = memory.phase(memory.account().guaranteedBytes() / BODY_COPIES, BODY_COPIES);
+    this.bodies = bodies;
   }
 
   void bind(AdminRouter router) {
@@ -122,7 +101,7 @@ final class RestoreService {
     return withId(cluster.restores().cancel(keyspace.id()), keyspace);
   }
 
-  static Answer<ResourceId> withId(AdminRequestOutcome outcome, Keyspace keyspace) {
+  private static Answer<ResourceId> withId(AdminRequestOutcome outcome, Keyspace keyspace) {
     return AdminRequestResponses.of(
         outcome, _ -> new ResourceId(Labels.id(keyspace.id())), ProblemType.KEYSPACE_NOT_FOUND);
   }
@@ -134,23 +113,14 @@ final class RestoreService {
       return Answer.problem(
           AdminRequestResponses.problem(refusal.get(), ProblemType.KEYSPACE_NOT_FOUND));
     }
-    if (!loads.tryAcquire()) {
-      return Answer.refused(new Outcome.Busy(Limit.RESTORE_BODIES));
-    }
-    try (var body =
-        BodyReader.readValue(
-            request,
-            ROWS_BYTES_MAX,
-            bodies,
-            System.nanoTime() + limits.timeouts().request().toNanos())) {
-      return cluster
-          .backups()
-          .load(keyspace, rows(body.value(), keyspace), progress(request))
-          .<Answer<Void>>map(Answer::refused)
-          .orElseGet(Answer::noContent);
-    } finally {
-      loads.release();
-    }
+    return bodies.read(
+        request,
+        rows ->
+            cluster
+                .backups()
+                .load(keyspace, checked(rows, keyspace), progress(request))
+                .<Answer<Void>>map(Answer::refused)
+                .orElseGet(Answer::noContent));
   }
 
   private static Optional<ByteProgress> progress(ServerRequest request) {
@@ -166,14 +136,7 @@ final class RestoreService {
     return new ByteProgress(Long.parseLong(figures.group(1)), Long.parseLong(figures.group(2)));
   }
 
-  private List<BackupRow> rows(byte[] body, Keyspace keyspace) {
-    List<BackupRow> rows;
-    try {
-      rows = RowPage.decodeRows(body);
-    } catch (IllegalArgumentException e) {
-      throw JsonRequestBody.bad(
-          "The body has no rows as 'kv backup restore' sends them: " + e.getMessage() + ".");
-    }
+  private List<BackupRow> checked(List<BackupRow> rows, Keyspace keyspace) {
     if (!rows.stream().allMatch(row -> isValid(row, keyspace))) {
       throw JsonRequestBody.bad(
           "A row has an empty or too long key, a too large value, an end before 1970 or in a leaderless keyspace, or a version that the backup doesn't have.");
@@ -182,9 +145,7 @@ final class RestoreService {
   }
 
   private boolean isValid(BackupRow row, Keyspace keyspace) {
-    return row.key().length > 0
-        && row.key().length <= limits.keyBytesMax()
-        && row.value().length <= limits.valueBytesMax()
+    return bodies.fits(row)
         && row.version() > 0
         && (keyspace.isLeaderless()
             ? row.expiresAtMillis() == StoredValue.NEVER

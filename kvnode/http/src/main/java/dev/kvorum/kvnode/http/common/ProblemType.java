@@ -53,6 +53,7 @@ public enum ProblemType {
   BUSY(Status.SERVICE_UNAVAILABLE_503, "The node has too much to do"),
   KEYSPACE_NOT_READY(Status.SERVICE_UNAVAILABLE_503, "The keyspace does not serve yet"),
   KEYSPACE_READ_ONLY(Status.SERVICE_UNAVAILABLE_503, "The keyspace is read-only"),
+  KEYSPACE_ELSEWHERE(Status.SERVICE_UNAVAILABLE_503, "Another cluster serves the keyspace"),
   NO_LEADER(Status.SERVICE_UNAVAILABLE_503, "No leader was found in time"),
   IN_TRANSACTION(Status.SERVICE_UNAVAILABLE_503, "A transaction has locked a key"),
   NO_QUORUM(Status.SERVICE_UNAVAILABLE_503, "Too few replicas of the key answer"),

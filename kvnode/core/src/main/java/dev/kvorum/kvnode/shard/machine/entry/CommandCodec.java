@@ -52,6 +52,9 @@ public final class CommandCodec {
   private static final byte FILL = 21;
   static final byte PUT_KEEPING_TTL = 22;
   private static final byte DELETE_KEYS = 23;
+  static final byte STAGE = 24;
+  static final byte SETTLE = 25;
+  static final byte REMEMBER = 26;
   private static final int STAMP_AT = 1;
   private static final int OPERATION_AT = STAMP_AT + Long.BYTES;
   private static final int REQUEST_ID_AT = OPERATION_AT + 2 + Long.BYTES;
@@ -137,10 +140,21 @@ public final class CommandCodec {
     return switch (operationOf(encoded)) {
       case PUT, PUT_WITH_TTL, PUT_KEEPING_TTL, ADD, ADD_WITH_TTL_IF_NONE -> 1;
       case LOAD -> decodeLoad(encoded).rows().size();
+      case STAGE -> rowsOfStandby(encoded);
       case FILL -> littleEndian(encoded).getInt(FIXED_BYTES);
       case TRANSACTION, GROUP -> decodeKeys(encoded).putCount();
       default -> StepCodec.isStep(encoded) ? decodeKeys(encoded).putCount() : 0;
     };
+  }
+
+  /** How many records of retries a command brings from another cluster. */
+  public static int copiedRecordCount(byte[] encoded) {
+    return operationOf(encoded) == REMEMBER ? rowsOfStandby(encoded) : 0;
+  }
+
+  /** Their number follows the round of a {@link StandbyEntry}. */
+  private static int rowsOfStandby(byte[] encoded) {
+    return littleEndian(encoded).getInt(OPERATION_AT + 1 + Long.BYTES);
   }
 
   public static Optional<RequestId> requestIdOf(byte[] encoded) {
@@ -179,6 +193,7 @@ public final class CommandCodec {
               "a removal of expired keys, which only a leader proposes");
       case LogCommand.Proposed _ -> decodeKeys(encoded).featureLevel();
       case DeleteKeys _ -> FeatureLevel.DELETIONS_IN_SHARDS;
+      case StandbyEntry _ -> FeatureLevel.STANDBYS;
       case LogCommand.Load _, TimeCommand _, FillPage _ -> FeatureLevel.OLDEST;
     };
   }
@@ -196,6 +211,7 @@ public final class CommandCodec {
       case TIME -> Optional.of(TimeCommand::decode);
       case FILL -> Optional.of(FillPage::decode);
       case DELETE_KEYS -> Optional.of(DeleteKeys::decode);
+      case STAGE, SETTLE, REMEMBER -> Optional.of(StandbyEntry::decode);
       default -> Optional.empty();
     };
   }

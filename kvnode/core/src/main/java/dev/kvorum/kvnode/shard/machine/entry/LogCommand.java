@@ -21,7 +21,7 @@ public sealed interface LogCommand permits LogCommand.OfRaft, ShardCommand, LogC
 
   /** A command that has its leader's time, in the format of {@link CommandCodec}. */
   sealed interface Stamped extends LogCommand
-      permits Proposed, Expire, Load, TimeCommand, FillPage, DeleteKeys {}
+      permits Proposed, Expire, Load, TimeCommand, FillPage, DeleteKeys, StandbyEntry {}
 
   /**
    * A write of a client, or the step of a transaction. Only these share a batch with other

@@ -37,6 +37,9 @@ public final class EngineKeys {
   /** The {@code FillPosition} of a shard that takes over the keys of a survivor. */
   public static final byte[] FILL = {0, 5};
 
+  /** The progress of the rounds in a shard of a standby. */
+  public static final byte[] ROUNDS = {0, 6};
+
   public static final int EXPIRY_PREFIX_BYTES = 1 + Long.BYTES;
   private static final int ATTEMPT_KEY_BYTES = 1 + 4 * Integer.BYTES + 2 * Long.BYTES;
   static final int WRITER_PREFIX_BYTES = 1 + Integer.BYTES;
@@ -78,6 +81,13 @@ public final class EngineKeys {
         .putLong(deadlineMillis)
         .put(userKey)
         .array();
+  }
+
+  /** A user's key after the big-endian round that has staged it, laid out as {@link #expiry}. */
+  public static byte[] staged(long round, byte[] userKey) {
+    byte[] key = expiry(round, userKey);
+    key[0] = RowKind.STAGED.firstByte;
+    return key;
   }
 
   /** The rows of the expiry index up to a stamp. */

@@ -50,7 +50,12 @@ public enum RowKind {
   CHANGED_VALUE(9, Owner.CHANGED_KEY, Reshaping.IN_BACKGROUND, Recovery.LEFT_OUT, Shift.NONE),
 
   /** The {@code TimeState}. */
-  TIME(10, Owner.FIRST_HASH, Reshaping.IN_ONE_BATCH, Recovery.WRITTEN_ANEW, Shift.NONE);
+  TIME(10, Owner.FIRST_HASH, Reshaping.IN_ONE_BATCH, Recovery.WRITTEN_ANEW, Shift.NONE),
+
+  /**
+   * A changed key that awaits the end of its round in a standby, which neither splits nor merges.
+   */
+  STAGED(11, Owner.EXPIRING_KEY, Reshaping.IN_BACKGROUND, Recovery.LEFT_OUT, Shift.NONE);
 
   /**
    * Which hash a row belongs to. A snapshot and a comparison have the rows of the shard's own
@@ -61,7 +66,7 @@ public enum RowKind {
     EVERY_SHARD,
     /** The hash of the user's key that follows the kind. */
     USER_KEY,
-    /** The hash of the user's key that follows a deadline. */
+    /** The hash of the user's key that follows a deadline, or the number of a round. */
     EXPIRING_KEY,
     /** The hash that follows a version. */
     CHANGED_KEY,
@@ -161,7 +166,7 @@ public enum RowKind {
   public static boolean isReadByKey(byte[] engineKey) {
     return switch (of(engineKey)) {
       case STATE, VALUE, IDEMPOTENCY_KEY -> true;
-      case EXPIRY, CHANGE, WRITER, LOCKS, DECISION, FENCE, CHANGED_VALUE, TIME -> false;
+      case EXPIRY, CHANGE, WRITER, LOCKS, DECISION, FENCE, CHANGED_VALUE, TIME, STAGED -> false;
     };
   }
 
@@ -174,6 +179,7 @@ public enum RowKind {
       case IDEMPOTENCY_KEY ->
           DifferingKey.of("idempotency-key", EngineKeys.idempotencyKeyOf(engineKey));
       case EXPIRY -> DifferingKey.of("expiry", EngineKeys.userKeyOfExpiry(engineKey));
+      case STAGED -> DifferingKey.of("staged", EngineKeys.userKeyOfExpiry(engineKey));
       case CHANGE, CHANGED_VALUE ->
           DifferingKey.of("change", Long.toString(EngineKeys.versionOfChange(engineKey)));
       case WRITER ->

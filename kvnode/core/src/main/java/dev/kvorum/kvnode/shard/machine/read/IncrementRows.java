@@ -69,6 +69,11 @@ record IncrementRows(
         : Optional.empty();
   }
 
+  /** All keys with a TTL count as changed, as if a merge had shifted their deadlines. */
+  IncrementRows withDeadlinesOf(HashRange hashes) {
+    return new IncrementRows(view, parts, List.of(hashes), rowOf);
+  }
+
   /**
    * @param from the engine key of a locked key, or of a row of the expiry index or the history;
    *     empty for the first

@@ -10,6 +10,7 @@ import dev.kvorum.kvnode.meta.shards.PartitionKey;
 import dev.kvorum.kvnode.shard.machine.DecisionTable;
 import dev.kvorum.kvnode.shard.machine.LockedKey;
 import dev.kvorum.kvnode.shard.machine.PartitionLocks;
+import dev.kvorum.kvnode.shard.machine.RetryRecords;
 import dev.kvorum.kvnode.shard.machine.ShardState;
 import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.TransactionTables;
@@ -167,7 +168,12 @@ public final class ShardView implements AutoCloseable {
   /**
    * @param next where the next rows begin; empty after the last
    */
-  public record Rows(List<BackupRow> rows, Optional<byte[]> next) {}
+  public record Rows(List<BackupRow> rows, Optional<byte[]> next) {
+    public Rows withoutTtls() {
+      return new Rows(
+          rows.stream().filter(row -> row.expiresAtMillis() == StoredValue.NEVER).toList(), next);
+    }
+  }
 
   /**
    * Reads rows in key order, without those that have expired. A loading shard shows all rows as
@@ -206,12 +212,42 @@ public final class ShardView implements AutoCloseable {
    */
   public Optional<Rows> readChanges(
       Selection selection, List<WatchPosition> after, byte[] from, int bytesMax) {
+    return changes(selection, after).map(changed -> changed.read(from, bytesMax));
+  }
+
+  /** As {@link #readChanges}, and each key with a TTL counts as changed. */
+  public Optional<Rows> readChangesAndDeadlines(
+      Selection selection, List<WatchPosition> after, byte[] from, int bytesMax) {
+    return changes(selection, after)
+        .map(changed -> changed.withDeadlinesOf(state.range()).read(from, bytesMax));
+  }
+
+  private Optional<IncrementRows> changes(Selection selection, List<WatchPosition> after) {
     return IncrementRows.after(
-            after,
-            committed.orElseThrow(),
-            state,
-            key -> rowIn(committed.orElseThrow(), key, selection))
-        .map(changed -> changed.read(from, bytesMax));
+        after,
+        committed.orElseThrow(),
+        state,
+        key -> rowIn(committed.orElseThrow(), key, selection));
+  }
+
+  /** As {@link #read}, for the {@link RetryRecords}. They go on at an engine key. */
+  public Rows readRetryRecords(byte[] from, int bytesMax) {
+    List<BackupRow> rows = new ArrayList<>();
+    long bytes = 0;
+    for (KeyRange range : RetryRecords.rangesOf(state.range())) {
+      try (Cursor pairs =
+          view.scan(range.intersect(new KeyRange(from, new byte[0])), Direction.FORWARD)) {
+        while (pairs.hasNext()) {
+          BackupRow row = RetryRecords.export(pairs.next(), counters.stampMillis());
+          bytes += row.bytes();
+          if (bytes > bytesMax && !rows.isEmpty()) {
+            return new Rows(rows, Optional.of(row.key()));
+          }
+          rows.add(row);
+        }
+      }
+    }
+    return new Rows(rows, Optional.empty());
   }
 
   private BackupRow rowIn(View rows, byte[] key, Selection selection) {

@@ -41,6 +41,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +64,10 @@ class RowKindTest {
   private static final HashRange UPPER = HashRange.even(2).getLast();
   private static final HexFormat HEX = HexFormat.of();
   private static final long MINUTE = 60_000;
+
+  /** A standby is neither reshaped nor recovered, and has no staged rows when it is opened. */
+  private static final RowKind[] IN_SERVING_SHARDS =
+      EnumSet.complementOf(EnumSet.of(RowKind.STAGED)).toArray(RowKind[]::new);
 
   private enum Fate {
     SAME,
@@ -109,6 +114,7 @@ class RowKindTest {
           log.append(new TransactionStep.Prepare(attempt, List.of(put(key, "v")), 0, false));
       case DECISION -> log.append(new TransactionStep.Resolve(attempt));
       case FENCE -> log.append(new TransactionStep.Forget(List.of(attempt)));
+      case STAGED -> throw new IllegalArgumentException("only a standby has such rows");
       case CHANGED_VALUE -> log.append(put(key, "v".repeat(1_000)));
       case TIME -> log.append(logDate(log.nowMillis() + (half.equals(LOWER) ? 1 : 0)));
     };
@@ -156,7 +162,7 @@ class RowKindTest {
     shard.apply(freeze);
     receiver.apply(receiver.log.append(new ShardCommand.Absorb(3, 1, LOWER, freeze.index())));
     note.accept(receiver);
-    for (RowKind kind : RowKind.values()) {
+    for (RowKind kind : IN_SERVING_SHARDS) {
       receiver.apply(write(kind, LOWER, receiver.log));
     }
     note.accept(receiver);
@@ -179,6 +185,7 @@ class RowKindTest {
         8 transaction FIRST_HASH IN_ONE_BATCH COPIED NONE
         9 change CHANGED_KEY IN_BACKGROUND LEFT_OUT NONE
         10 state FIRST_HASH IN_ONE_BATCH WRITTEN_ANEW NONE
+        11 staged EXPIRING_KEY IN_BACKGROUND LEFT_OUT NONE
         """,
         Stream.of(RowKind.values()).map(RowKindTest::lineOf).collect(Collectors.joining()));
   }
@@ -295,7 +302,7 @@ class RowKindTest {
     private final List<Row> rows = new ArrayList<>();
 
     Shard(LineageModel node, long id, HashRange range, long aheadMillis) {
-      this(node, id, range, aheadMillis, RowKind.values());
+      this(node, id, range, aheadMillis, IN_SERVING_SHARDS);
     }
 
     Shard(LineageModel node, long id, HashRange range, long aheadMillis, RowKind... kinds) {

@@ -1,0 +1,33 @@
+package dev.kvorum.kvnode.cli.standby;
+
+import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.kvnode.cli.backup.BackupClient;
+import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code kv standby delete}. */
+@Command(
+    name = "delete",
+    description = "Delete a standby with all its keys, at once and for good.",
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  kv standby delete 7",
+      "",
+      "Its copier ends, and its source stays as it is. A keyspace that was retired to keep the name for it serves again."
+    })
+final class StandbyDelete extends StandbyVerb {
+  @Parameters(paramLabel = "ID", description = "As 'kv standby list' shows it.")
+  private long id;
+
+  StandbyDelete(CommandEnvironment commandEnvironment) {
+    super(commandEnvironment);
+  }
+
+  @Override
+  void run(BackupClient admin) {
+    print(
+        admin.read(AdminRoutes.DELETE_STANDBY.of(Long.toString(id))),
+        "standby " + id + " is deleted");
+  }
+}

@@ -353,6 +353,42 @@ groups:
       description: A shard of {{ $labels.job }} was never compared, or not for two days. Damage to its data would go unnoticed.
       runbook: docs/reference/alerts.md
 
+  - alert: KvorumStandbyStalled
+    # Each node computes the lag from its own map. The map of a node that is cut off is old, so the smallest lag counts.
+    expr: |
+      min by (cluster, namespace, job, keyspace, standby) (kvorum_standby_lag_seconds) > 30
+        unless on (cluster, namespace, job, standby) kvorum_standby_phase{phase=~"copying|stopped|switched|forced"} == 1
+    for: 2m
+    labels:
+      severity: warning
+    annotations:
+      summary: The standby of {{ $labels.keyspace }} in {{ $labels.job }} is stalled
+      description: Standby {{ $labels.standby }} of {{ $labels.keyspace }} is {{ humanizeDuration $value }} behind its source. 'kv status' has the cause.
+      runbook: docs/reference/alerts.md
+
+  - alert: KvorumStandbyStopped
+    expr: |
+      max by (cluster, namespace, job, keyspace, standby) (kvorum_standby_phase{phase="stopped"}) == 1
+    for: 1m
+    labels:
+      severity: warning
+    annotations:
+      summary: The standby of {{ $labels.keyspace }} in {{ $labels.job }} has stopped
+      description: Standby {{ $labels.standby }} of {{ $labels.keyspace }} takes no more changes from its source. 'kv status' has the cause.
+      runbook: docs/reference/alerts.md
+
+  - alert: KvorumStandbyIncomplete
+    # A copier that restarts begins a standby with another id, so only the name counts, and the last samples bridge the restart.
+    expr: |
+      max by (cluster, namespace, job, keyspace) (max_over_time(kvorum_standby_phase{phase="copying"}[5m])) == 1
+    for: 1h
+    labels:
+      severity: warning
+    annotations:
+      summary: The standby of {{ $labels.keyspace }} in {{ $labels.job }} has no complete copy
+      description: The first copy of {{ $labels.keyspace }} has not ended within an hour. The standby can't be promoted until it does.
+      runbook: docs/reference/alerts.md
+
   - alert: KvorumBackupMissing
     # The operator knows the age, which without any backup counts from when spec.backup was set. For a cluster with the pods NAME-0, NAME-1
     # that the operator doesn't report, kube-state-metrics may know a CronJob NAME-backup, with NAME cut to 45 characters.

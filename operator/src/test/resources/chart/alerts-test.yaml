@@ -50,6 +50,69 @@ tests:
   - alertname: KvorumShardLost
     eval_time: 8m
 
+- name: a copier dies and returns, while another standby follows, which only a node that is cut off doesn't know
+  interval: 1m
+  input_series:
+  - series: kvorum_standby_lag_seconds{job="b", instance="1", keyspace="orders", standby="7"}
+    values: 3 3 60+60x4 3 3
+  - series: kvorum_standby_phase{job="b", instance="1", keyspace="orders", standby="7", phase="stopped"}
+    values: 0x8
+  - series: kvorum_standby_lag_seconds{job="b", instance="1", keyspace="carts", standby="8"}
+    values: 3x8
+  - series: kvorum_standby_lag_seconds{job="b", instance="2", keyspace="carts", standby="8"}
+    values: 60+60x8
+  alert_rule_test:
+  - alertname: KvorumStandbyStalled
+    eval_time: 3m
+  - alertname: KvorumStandbyStalled
+    eval_time: 4m
+    exp_alerts:
+    - exp_labels: {job: b, keyspace: orders, standby: "7", severity: warning}
+      exp_annotations:
+        summary: The standby of orders in b is stalled
+        description: Standby 7 of orders is 3m 0s behind its source. 'kv status' has the cause.
+        runbook: docs/reference/alerts.md
+  - alertname: KvorumStandbyStalled
+    eval_time: 7m
+
+- name: a standby has stopped, and another was promoted, which a node that is cut off doesn't know
+  interval: 1m
+  input_series:
+  - series: kvorum_standby_lag_seconds{job="b", instance="1", keyspace="orders", standby="7"}
+    values: 60+60x8
+  - series: kvorum_standby_phase{job="b", instance="1", keyspace="orders", standby="7", phase="stopped"}
+    values: 1x8
+  - series: kvorum_standby_phase{job="b", instance="1", keyspace="carts", standby="8", phase="switched"}
+    values: 1x8
+  - series: kvorum_standby_lag_seconds{job="b", instance="2", keyspace="carts", standby="8"}
+    values: 60+60x8
+  promql_expr_test:
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 5m
+    exp_samples:
+    - labels: ALERTS{alertname="KvorumStandbyStopped", alertstate="firing", job="b", keyspace="orders", standby="7", severity="warning"}
+      value: 1
+
+- name: a first copy begins again with another id, and is complete after 70 minutes
+  interval: 1m
+  input_series:
+  - series: kvorum_standby_phase{job="b", instance="1", keyspace="orders", standby="7", phase="copying"}
+    values: 1x30 stale
+  - series: kvorum_standby_lag_seconds{job="b", instance="1", keyspace="orders", standby="7"}
+    values: 0+60x30 stale
+  - series: kvorum_standby_phase{job="b", instance="1", keyspace="orders", standby="8", phase="copying"}
+    values: _x33 1x37 0x10
+  promql_expr_test:
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 29m
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 61m
+    exp_samples:
+    - labels: ALERTS{alertname="KvorumStandbyIncomplete", alertstate="firing", job="b", keyspace="orders", severity="warning"}
+      value: 1
+  - expr: ALERTS{alertstate="firing"}
+    eval_time: 77m
+
 - name: a keyspace nears its quota while leaders change, passes it, and has room after deletions; another has no quota
   interval: 1m
   input_series:

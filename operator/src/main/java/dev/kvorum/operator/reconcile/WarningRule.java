@@ -41,6 +41,8 @@ record WarningRule(Effect effect, Duration delay) {
           rule("KvorumNodeCloned", Effect.WARNING, 0),
           rule("KvorumLockStays", Effect.WARNING, 1),
           rule("KvorumKeyspaceFull", Effect.WARNING, 1),
+          rule("KvorumStandbyStopped", Effect.WARNING, 1),
+          rule("KvorumStandbyStalled", Effect.WARNING, 2),
           rule("KvorumKeyspaceNearlyFull", Effect.WARNING, 5),
           rule("KvorumDiskNearlyFull", Effect.WARNING, 5),
           rule("KvorumHeapShareNearlyFull", Effect.WARNING, 5),
@@ -53,11 +55,13 @@ record WarningRule(Effect effect, Duration delay) {
           rule("KvorumNoAgreedDate", Effect.WARNING, 10),
           rule("KvorumOperationBlocked", Effect.WARNING, 10),
           rule("KvorumShardLarge", Effect.WARNING, 10),
+          rule("KvorumStandbyIncomplete", Effect.WARNING, 60),
           rule("KvorumComparisonOverdue", Effect.WARNING, 360),
           rule("KvorumNodeDown", Effect.NONE, 0),
           rule("KvorumNodeNotReady", Effect.NONE, 0),
           rule("KvorumReplicaLags", Effect.NONE, 0),
           rule("KvorumCopyRuns", Effect.NONE, 0),
+          rule("KvorumKeyspaceRetired", Effect.NONE, 0),
           rule("KvorumAwaitsRestore", Effect.NONE, 0),
           rule("KvorumCertificateExpiring", Effect.NONE, 0));
 

@@ -69,6 +69,38 @@ class StatusTest {
   }
 
   @Test
+  void standbysAndReadOnlyKeyspacesAreShownAndACauseStaysText() throws IOException {
+    String members =
+        """
+        {"answeredBy":"7",
+         "keyspaces":[{"name":"carts","phase":"active","readOnly":true},{"name":"default","phase":"active"}],
+         "standbys":[{"id":"7","name":"orders","phase":"following","source":{},"lagMillis":2100},
+                     {"id":"8","name":"users","phase":"stalled","source":{},"lagMillis":90000}],
+         "warnings":[{"name":"KvorumStandbyStalled","severity":"warning","text":"Stalled: \\u001b[2J","next":"Look."}],
+        """;
+    try (FakeKvServer node = new FakeKvServer()) {
+      node.alwaysAnswer(200, members + document().strip().substring(1));
+      Typed typed = Typed.with("KVORUM_ADMIN", node.url());
+
+      assertEquals(0, typed.run("status"));
+
+      String end =
+          """
+
+          Keyspace carts is read-only
+          Standby 7 of orders is following, 2 s behind
+          warning: Stalled: \\x1b[2J (KvorumStandbyStalled)
+            Look.
+          """;
+      assertTrue(typed.out().endsWith(end), typed.out());
+      Typed json = Typed.with("KVORUM_ADMIN", node.url());
+      assertEquals(0, json.run("status", "--json"));
+      assertEquals(
+          90_000, new ObjectMapper().readTree(json.out()).at("/standbys/1/lagMillis").asInt());
+    }
+  }
+
+  @Test
   void aFailureLeavesTheWarningsUnknown() throws IOException {
     try (FakeKvServer node = new FakeKvServer()) {
       node.alwaysAnswer(200, document());

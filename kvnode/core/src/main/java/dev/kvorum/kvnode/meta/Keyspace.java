@@ -158,9 +158,9 @@ public record Keyspace(
     return plainName() + REPLACING + id;
   }
 
-  /** A dropped keyspace keeps its quota for an undrop, but takes no puts anyway. */
+  /** A dropped or retired keyspace keeps its quota for an undrop, but takes no puts anyway. */
   public boolean hasQuotaInEffect() {
-    return quotaBytes > 0 && !isDropped();
+    return quotaBytes > 0 && !isDropped() && !isRetired();
   }
 
   /** Whether it is being copied by a client that has not renewed its lease in time. */

@@ -130,6 +130,7 @@ public final class Status implements Callable<Integer> {
     }
     cluster.ifPresent(newest -> document.set("cluster", newest.json()));
     warnings.json().ifPresent(all -> document.set("warnings", all));
+    warnings.standbysJson().ifPresent(all -> document.set("standbys", all));
     return document;
   }
 

@@ -3,14 +3,19 @@ package dev.kvorum.kvnode.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.client.admin.KeyspaceInfo;
+import dev.kvorum.client.admin.StandbyInfo;
 import dev.kvorum.client.admin.UpgradeInfo;
 import dev.kvorum.client.admin.WarningList;
 import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.kvnode.cli.status.AdminResponse;
 import dev.kvorum.kvnode.cli.status.Member;
+import dev.kvorum.kvnode.text.PrintableText;
+import dev.kvorum.kvnode.text.TimeText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The warnings of {@code kv status}, from the overview of the first node that has one.
@@ -51,6 +56,11 @@ public record StatusWarnings(Optional<JsonNode> overview, Optional<String> failu
     return overview.map(told -> told.get("warnings"));
   }
 
+  /** Empty if the nodes are older than standbys. */
+  Optional<JsonNode> standbysJson() {
+    return overview.map(told -> told.get("standbys"));
+  }
+
   /** Empty if there are none; else it begins with an empty line. */
   String text() {
     StringBuilder text = new StringBuilder();
@@ -59,12 +69,16 @@ public record StatusWarnings(Optional<JsonNode> overview, Optional<String> failu
         .map(told -> told.get("upgrade"))
         .map(upgrade -> Upgrade.summary(AdminJson.read(upgrade, UpgradeInfo.class)))
         .ifPresent(summary -> text.append(summary).append('\n'));
+    overview.ifPresent(told -> text.append(readOnly(told)).append(standbys(told)));
     String lastStep = "";
     for (WarningList.Warning warning :
         overview
             .map(told -> AdminJson.read(told, WarningList.class).warnings())
             .orElse(List.of())) {
-      text.append("%s: %s (%s)\n".formatted(warning.severity(), warning.text(), warning.name()));
+      text.append(
+          "%s: %s (%s)\n"
+              .formatted(
+                  warning.severity(), PrintableText.escaped(warning.text()), warning.name()));
       String step =
           "  "
               + warning.next()
@@ -74,5 +88,40 @@ public record StatusWarnings(Optional<JsonNode> overview, Optional<String> failu
       lastStep = step;
     }
     return text.isEmpty() ? "" : "\n" + text;
+  }
+
+  private static String readOnly(JsonNode overview) {
+    return overview
+        .path("keyspaces")
+        .valueStream()
+        .map(keyspace -> AdminJson.read(keyspace, KeyspaceInfo.class))
+        .filter(
+            keyspace ->
+                keyspace.readOnly() && List.of("active", "changing").contains(keyspace.phase()))
+        .map(keyspace -> "Keyspace %s is read-only\n".formatted(keyspace.name()))
+        .collect(Collectors.joining());
+  }
+
+  /** The standbys that follow their sources. Each of the others has a warning. */
+  private static String standbys(JsonNode overview) {
+    return overview
+        .path("standbys")
+        .valueStream()
+        .map(standby -> AdminJson.read(standby, StandbyInfo.class))
+        .filter(standby -> List.of("following", "switching").contains(standby.phase()))
+        .map(
+            standby ->
+                "Standby %s of %s is %s, %s behind%s\n"
+                    .formatted(
+                        standby.id(),
+                        standby.name(),
+                        standby.phase(),
+                        standby.lagMillis().map(TimeText::rounded).orElse("-"),
+                        standby
+                            .problem()
+                            .map(
+                                why -> "; its last round has failed: " + PrintableText.escaped(why))
+                            .orElse("")))
+        .collect(Collectors.joining());
   }
 }

@@ -16,17 +16,32 @@ import java.util.Optional;
  * copier is dead can't look healthy (safety rule F12).
  */
 public final class StandbyStatus {
+  /** All values of {@link StandbyInfo#phase}. */
+  public static final List<String> PHASES =
+      List.of(
+          "copying",
+          "following",
+          "switching",
+          "stalled",
+          "stopped",
+          "promoting",
+          "switched",
+          "forced");
+
   private static final String START_COPIER = "start 'kv standby follow' again";
 
   private StandbyStatus() {}
 
-  /** With the keyspaces that were promoted, until they are closed. */
   public static List<StandbyInfo> all(ClusterState state, long nowMillis) {
+    return listed(state).stream().map(keyspace -> of(keyspace, nowMillis)).toList();
+  }
+
+  /** The standbys, and the keyspaces that were promoted and are not closed yet. */
+  public static List<Keyspace> listed(ClusterState state) {
     return state.keyspaces().stream()
         .filter(
             keyspace ->
                 keyspace.standby().phase() != Standby.Phase.NONE && !keyspace.settings().closed())
-        .map(keyspace -> of(keyspace, nowMillis))
         .toList();
   }
 
@@ -47,6 +62,17 @@ public final class StandbyStatus {
         stall.or(() -> text(standby.problem())),
         standby.switchRequest().number(),
         text(standby.switchRequest().failure()));
+  }
+
+  /** The lag. During the first copy it is the time since that copy began. */
+  public static long behindMillis(Standby standby, long nowMillis) {
+    return standby.phase() == Standby.Phase.COPYING
+        ? Math.abs(nowMillis - standby.heardAtMillis())
+        : standby.committed().ageMillisAt(nowMillis);
+  }
+
+  public static boolean isStalled(Keyspace keyspace, long nowMillis) {
+    return stall(keyspace, nowMillis).isPresent();
   }
 
   private static String phase(Standby standby) {

@@ -6,6 +6,7 @@ import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.CallerInfo;
 import dev.kvorum.client.admin.ComparisonInfo;
+import dev.kvorum.client.admin.StandbyList;
 import dev.kvorum.kvnode.access.AccessMode;
 import dev.kvorum.kvnode.access.Principal;
 import dev.kvorum.kvnode.control.ClusterControl;
@@ -24,6 +25,7 @@ import dev.kvorum.kvnode.http.usage.NodeUsage;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.status.StandbyStatus;
 import dev.kvorum.kvnode.shard.route.NodeControl;
 import io.helidon.http.Status;
 import java.util.List;
@@ -76,6 +78,9 @@ final class OverviewService {
       Optional<Long> bytes = Optional.ofNullable(bytesByKeyspace.get(keyspace.name()));
       keyspaces.add(AdminJson.write(KeyspaceJson.of(keyspace, state, bytes)));
     }
+    json.setAll(
+        (ObjectNode)
+            AdminJson.write(new StandbyList(StandbyStatus.all(state, cluster.nowMillis()))));
     json.set("operations", AdminJson.write(OperationJson.all(state, observed)));
     if (state.level() < FeatureLevel.NEWEST) {
       json.set("upgrade", AdminJson.write(UpgradeJson.of(state, cluster.levels())));

@@ -166,6 +166,7 @@ public final class Metrics {
     new NodeCollector(node, cluster).register(registry);
     new ClusterCollector(cluster).register(registry);
     new ComparisonCollector(cluster).register(registry);
+    new StandbyCollector(cluster).register(registry);
     new HealthCollector(cluster.health()).register(registry);
     new TimeCollector(cluster.overview()::time).register(registry);
     new TransactionCollector(node.transactions()).register(registry);

@@ -158,7 +158,8 @@ public final class OverviewRounds {
     ObjectNode json =
         OverviewJson.of(
             overview,
-            new Warnings(overview, runbook, cluster.comparisons().summary(state)),
+            new Warnings(
+                overview, runbook, cluster.comparisons().summary(state), cluster.nowMillis()),
             cluster.roundTrips());
     more.addTo(json, state, overview.observed(), overview.bytesByKeyspace());
     String origin = Long.toHexString(self) + "-" + Long.toHexString(own.start());

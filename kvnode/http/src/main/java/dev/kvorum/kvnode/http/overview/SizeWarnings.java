@@ -42,7 +42,7 @@ record SizeWarnings(Overview overview, Runbook runbook) {
             .toList();
     List<OverviewShard> large =
         all.stream().filter(shard -> bytes(shard) > SHARD_BYTES_MAX).toList();
-    if (large.isEmpty() || !keyspace.name().equals(keyspace.plainName()) || isResharding(all)) {
+    if (large.isEmpty() || !keyspace.settings().isOpen() || isResharding(all)) {
       return Optional.empty();
     }
     long largest = large.stream().mapToLong(SizeWarnings::bytes).max().orElseThrow();

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * Finds what is wrong with a cluster: the alerts of {@code docs/reference/alerts.md} that nodes can
  * see, and more. Unlike an alert, a warning doesn't wait to see whether the trouble lasts. Pure.
  */
-record Warnings(Overview overview, Runbook runbook, ComparisonSummary comparison) {
+record Warnings(Overview overview, Runbook runbook, ComparisonSummary comparison, long nowMillis) {
 
   private static final double FAILED_PART_MAX = 0.05;
 
@@ -35,6 +35,7 @@ record Warnings(Overview overview, Runbook runbook, ComparisonSummary comparison
             new TimeWarnings(overview, runbook).all(),
             new QuotaWarnings(overview, runbook).all(),
             new SizeWarnings(overview, runbook).all(),
+            new StandbyWarnings(overview, runbook, nowMillis).all(),
             awaitedRestore().stream(),
             failedRequests().stream(),
             overdue().stream(),

@@ -14,6 +14,7 @@ import dev.kvorum.kvnode.health.TimeStatus.ShardOutage;
 import dev.kvorum.kvnode.http.metrics.LoadSample;
 import dev.kvorum.kvnode.http.overview.OverviewNode.State;
 import dev.kvorum.kvnode.meta.ComparisonCommand;
+import dev.kvorum.kvnode.meta.CopierCommand;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceCommand;
 import dev.kvorum.kvnode.meta.KeyspaceStep;
@@ -21,6 +22,7 @@ import dev.kvorum.kvnode.meta.NodeCommand;
 import dev.kvorum.kvnode.meta.balance.BlockedOperation;
 import dev.kvorum.kvnode.meta.nodes.NodeHealth;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
+import dev.kvorum.kvnode.meta.standby.Handover;
 import dev.kvorum.kvnode.meta.status.ComparisonSummary;
 import dev.kvorum.kvnode.overview.Deployment;
 import dev.kvorum.kvnode.peer.RefusedCopy;
@@ -32,6 +34,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -450,6 +453,21 @@ class WarningsTest {
   }
 
   @Test
+  void aRetiredKeyspaceIsNamedWithItsSizeAndIsNeitherFullNorToBeSplit() {
+    cluster.state = new KeyspaceCommand.SetQuota(Keyspace.FIRST, 3L << 30).next(cluster.state);
+    grow(40L << 30);
+    var heir = new Handover.Heir(new UUID(3, 4), 7, 1);
+    cluster.state =
+        new CopierCommand.Pause(Keyspace.FIRST, 0, heir, 0).applyUnversioned(cluster.state);
+    cluster.state = new CopierCommand.Retire(Keyspace.FIRST, 1, 0).applyUnversioned(cluster.state);
+
+    assertEquals(
+        List.of(
+            "INFO KvorumKeyspaceRetired [] [] Keyspace default was retired for a standby: it serves nothing, and keeps 120.0 GiB."),
+        lines());
+  }
+
+  @Test
   void aLargeShardIsNamedWithTheCommandThatSplitsIt() {
     grow(SizeWarnings.SHARD_BYTES_MAX);
     assertEquals(List.of(), lines());
@@ -548,6 +566,7 @@ class WarningsTest {
     return new Warnings(
         overview,
         new Runbook(deployment, overview.self()),
-        ComparisonSummary.of(cluster.state, interval, nowMillis));
+        ComparisonSummary.of(cluster.state, interval, nowMillis),
+        nowMillis);
   }
 }

@@ -26,12 +26,16 @@ export function withNames(/** @type {string} */ text) {
   });
 }
 
-/** The API adds "~" and the id to the name of a dropped keyspace, and "+" to that of a restored one. */
+/**
+ * The API adds "~" and the id to the name of a dropped keyspace, and "+" to that of a restored
+ * keyspace or a standby.
+ */
 export function keyspaceName(/** @type {string} */ name) {
   const [, plain, mark, id] = /^(.*)([~+])(\d+)$/.exec(name) ?? [];
   if (!mark) return printable(name);
   const twins = live.overview?.keyspaces.filter((each) => each.name.startsWith(plain + mark)) ?? [];
-  const state = mark === "~" ? "dropped" : "being restored";
+  const isStandby = twins.some((each) => each.id === id && each.phase === "standby");
+  const state = mark === "~" ? "dropped" : isStandby ? "standby" : "being restored";
   return `${printable(plain)} (${state}${twins.length > 1 ? `, id ${id}` : ""})`;
 }
 

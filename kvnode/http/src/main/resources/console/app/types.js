@@ -13,6 +13,7 @@
  * @property {Warning[]} warnings
  * @property {ClusterNode[]} nodes
  * @property {Keyspace[]} keyspaces
+ * @property {Standby[]} [standbys]
  * @property {Shard[]} shards
  * @property {{ running: Operation[], ended: Operation[] }} operations
  * @property {{ level: number, newestLevel: number, obstacle?: string }} [upgrade]
@@ -44,8 +45,14 @@
 /**
  * @typedef {{ id: string, name: string, mode: 'raft' | 'leaderless', engine: string, phase: string,
  *   replicationFactor: number, shards: number, shardsWanted: number, defaultTtl: string,
- *   history: string, quotaBytes: number, bytes?: number, full?: boolean,
+ *   history: string, quotaBytes: number, bytes?: number, full?: boolean, readOnly: boolean,
  *   deletedInHours?: number }} Keyspace
+ */
+
+/**
+ * Its id is that of its keyspace.
+ * @typedef {{ id: string, name: string, phase: string, source: { cluster: string, name: string },
+ *   dataAtMillis?: number, lagMillis?: number, problem?: string, switchFailure?: string }} Standby
  */
 
 /**

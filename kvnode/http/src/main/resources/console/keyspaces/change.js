@@ -3,7 +3,7 @@ import { request } from "../app/api.js";
 import { html } from "../lit.js";
 import { kvAdmin } from "../ui/command.js";
 import { openDialog } from "../ui/dialog.js";
-import { field } from "../ui/field.js";
+import { field, toggle } from "../ui/field.js";
 import { count } from "../ui/format.js";
 import { Forecast } from "./forecast.js";
 import { SHARDS_MAX, difference, settingsError, settingsFields, settingsOf } from "./settings.js";
@@ -13,10 +13,27 @@ import { SHARDS_MAX, difference, settingsError, settingsFields, settingsOf } fro
 export function openChange(/** @type {Keyspace} */ keyspace) {
   const { name, mode } = keyspace;
   const settings = settingsOf(keyspace);
-  const changed = () => difference(settingsOf(keyspace), settings, mode);
+  let { readOnly } = keyspace;
+  const changed = () => {
+    const { json, options } = difference(settingsOf(keyspace), settings, mode);
+    return readOnly === keyspace.readOnly
+      ? { json, options }
+      : {
+          json: { ...json, readOnly },
+          options: [...options, readOnly ? "--read-only" : "--writable"],
+        };
+  };
   openDialog({
     title: `Change ${name}`,
-    body: () => settingsFields(settings, mode),
+    body: () => [
+      settingsFields(settings, mode),
+      toggle({
+        label: "Read-only",
+        hint: "Writes, deletions and renewals get 503. Keys still expire.",
+        on: readOnly,
+        onInput: (on) => (readOnly = on),
+      }),
+    ],
     command: () => kvAdmin("keyspaces", "set", name, ...changed().options),
     confirm: "Save",
     disabled: () =>

@@ -1,4 +1,4 @@
-// The page Keyspaces: those in use, and dropped ones that can still be brought back.
+// The page Keyspaces: those in use, standbys, and dropped ones that can still be brought back.
 import { href } from "../app/route.js";
 import { lacksAdmin } from "../app/session.js";
 import { html, nothing } from "../lit.js";
@@ -9,6 +9,7 @@ import { withOverview } from "../ui/states.js";
 import { openChange, openReshard } from "./change.js";
 import { openCreate } from "./create.js";
 import { openDrop, openUndrop, plainName } from "./drop.js";
+import { standbysCard } from "./standbys.js";
 
 /**
  * @typedef {import('../app/types.js').Keyspace} Keyspace
@@ -21,11 +22,14 @@ export const keyspacesPage = {
   path: "keyspaces",
   title: "Keyspaces",
   icon: "keyspaces",
-  view: () => withOverview((overview) => [inUse(overview), dropped(overview)]),
+  view: () =>
+    withOverview((overview) => [inUse(overview), standbysCard(overview), dropped(overview)]),
 };
 
 function inUse(/** @type {Overview} */ overview) {
-  const keyspaces = overview.keyspaces.filter((keyspace) => keyspace.phase !== "dropped");
+  const keyspaces = overview.keyspaces.filter(
+    ({ phase }) => phase !== "dropped" && phase !== "standby",
+  );
   const shards = keyspaces.reduce((sum, keyspace) => sum + keyspace.shards, 0);
   const create = button({
     label: "New keyspace",
@@ -53,7 +57,7 @@ function inUse(/** @type {Overview} */ overview) {
 
 function nameCell(/** @type {Keyspace} */ keyspace) {
   const { name, phase } = keyspace;
-  const serves = phase === "active" || phase === "changing";
+  const serves = ["active", "changing", "switching"].includes(phase);
   const title = serves
     ? html`<a href=${href(["keys", name])}>${clipped(name)}</a>`
     : clipped(plainName(keyspace));
@@ -72,6 +76,7 @@ function stateCell(/** @type {Keyspace} */ keyspace, /** @type {Overview} */ ove
   const state = (/** @type {unknown} */ mark, text = "") =>
     html`${mark}${text ? html`<small class="cell-note">${text}</small>` : nothing}`;
   const reshard = overview.operations.running.find((operation) => operation.keyspace === name);
+  if (phase === "retired") return state(badge("Retired"), "Closed for a standby; keeps its data");
   if (phase !== "active") return badge(capital(phase), "info");
   if (having("unavailable")) {
     return state(
@@ -79,6 +84,7 @@ function stateCell(/** @type {Keyspace} */ keyspace, /** @type {Overview} */ ove
       `${having("unavailable")} of ${count(shards.length, "shard")}`,
     );
   }
+  if (keyspace.readOnly) return state(badge("Read-only", "info"), "Writes are refused");
   if (keyspace.full) return state(badge("Full", "danger"), "Puts are refused");
   if (having("at-risk")) return state(badge("At risk", "warning"), "No replica to spare");
   if (reshard) return state(badge("Resharding", "info"), sentence(reshard.progress ?? ""));
@@ -114,9 +120,10 @@ function actions(/** @type {Keyspace} */ keyspace) {
       ? "A leaderless keyspace keeps its number of shards."
       : undefined;
   const kept = keyspace.name === "default" ? "The keyspace default can’t be dropped." : undefined;
+  const retired = keyspace.phase === "retired" ? "A retired keyspace can’t be changed." : undefined;
   return [
-    action("Change", keyspace, lacksAdmin("operate"), openChange),
-    action("Reshard", keyspace, fixed ?? lacksAdmin("operate"), openReshard),
+    action("Change", keyspace, retired ?? lacksAdmin("operate"), openChange),
+    action("Reshard", keyspace, retired ?? fixed ?? lacksAdmin("operate"), openReshard),
     action("Drop", keyspace, kept ?? lacksAdmin("all"), openDrop),
   ];
 }

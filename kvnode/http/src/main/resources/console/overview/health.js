@@ -95,7 +95,10 @@ function inventory(/** @type {import('../app/types.js').Overview} */ overview) {
   const versions = new Set(nodes.flatMap((node) => node.version ?? []));
   const stored = keyspaces.reduce((sum, keyspace) => sum + (keyspace.bytes ?? 0), 0);
   return [
-    count(keyspaces.filter(({ phase }) => phase !== "dropped").length, "keyspace"),
+    count(
+      keyspaces.filter(({ phase }) => phase !== "dropped" && phase !== "standby").length,
+      "keyspace",
+    ),
     `${bytes(stored)} in all replicas`,
     `version ${[...versions].join(" and ")}`,
     `seen from ${nodeName(answeredBy)}`,

@@ -1,6 +1,7 @@
 import { runningCard } from "../activity/operations.js";
 import { gridCard } from "../grid/card.js";
 import { followSelection, panelView } from "../grid/panel.js";
+import { standbysCard } from "../keyspaces/standbys.js";
 import { html } from "../lit.js";
 import { withOverview } from "../ui/states.js";
 import { chartsView } from "./charts.js";
@@ -17,7 +18,7 @@ export const overviewPage = {
   view: () =>
     withOverview(
       (overview) => html`
-        ${healthCard(overview)} ${tilesView(overview)}
+        ${healthCard(overview)} ${tilesView(overview)} ${standbysCard(overview)}
         <div class="with-panel">
           ${gridCard(overview)} ${panelView(overview)} ${runningCard(overview)} ${chartsView()}
         </div>

@@ -54,6 +54,21 @@ export function select(options) {
   );
 }
 
+/** A switch, which is on or off. */
+export function toggle(
+  /** @type {{ label: string, hint: string, on: boolean, onInput: (on: boolean) => unknown }} */ options,
+) {
+  const { label, hint, on, onInput } = options;
+  const change = (/** @type {{ target: HTMLInputElement }} */ event) => {
+    onInput(event.target.checked);
+    redraw();
+  };
+  return html`<label class="field toggle">
+    <input type="checkbox" role="switch" .checked=${liveValue(on)} @change=${change} />
+    <span>${label}</span><small>${hint}</small>
+  </label>`;
+}
+
 /** Puts a label and a hint around any control. */
 export function labelled(
   /** @type {Pick<Field, 'label' | 'hint' | 'error' | 'hideLabel'>} */ options,

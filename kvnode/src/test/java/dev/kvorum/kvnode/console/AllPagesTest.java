@@ -85,6 +85,21 @@ class AllPagesTest {
   }
 
   @Test
+  void aStalledStandbyShowsItsLagAndItsCauseAsText() {
+    node.show(new RecordedCluster(4, 2).withStalledStandby("<img src=x>\n" + "W".repeat(400)));
+
+    for (String page : List.of("overview", "keyspaces")) {
+      shoot(page, "<img src=x>\\n", "standby");
+      List.of("Stalled", "5 min").forEach(browser::awaitText);
+      assertEquals(List.of(), browser.texts("main img"));
+      assertFalse(browser.text().contains("being restored"));
+    }
+    browser.awaitText("Retired");
+    assertEquals("true", browser.control("Change default").getDomAttribute("aria-disabled"));
+    assertFalse(browser.text().contains("orders+1"));
+  }
+
+  @Test
   void topShowsUsersAndKeepsKeysText() {
     String top =
         """

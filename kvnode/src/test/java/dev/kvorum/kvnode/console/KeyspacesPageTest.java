@@ -95,6 +95,23 @@ class KeyspacesPageTest {
   }
 
   @Test
+  void aSwitchMakesAKeyspaceReadOnlyAndItsCommandEndsThat() throws IOException {
+    NODES.create("frozen", "{}");
+    browser.open(NODES.url() + "#/keyspaces");
+    browser.click("Change frozen");
+    browser.click("Read-only");
+    browser.screenshots("keyspaces-read-only");
+    browser.click("Save");
+    browser.awaitText("Writes are refused");
+    assertEquals(List.of("true"), read("frozen", "readOnly"));
+
+    browser.click("Change frozen");
+    browser.click("Read-only");
+    runCommand();
+    assertEquals(List.of("false"), read("frozen", "readOnly"));
+  }
+
+  @Test
   void mistakesAreExplainedAtTheirFields() {
     browser.allowInLog("status of 412");
     browser.open(NODES.url() + "#/keyspaces");

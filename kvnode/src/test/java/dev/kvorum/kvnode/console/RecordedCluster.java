@@ -80,6 +80,19 @@ final class RecordedCluster {
     return this;
   }
 
+  /** The keyspace default is retired, and orders is a stalled standby. */
+  RecordedCluster withStalledStandby(String problem) {
+    ((ObjectNode) json.at("/keyspaces/0")).put("phase", "retired");
+    ((ObjectNode) json.at("/keyspaces/1")).put("phase", "standby").put("name", "orders+1");
+    for (JsonNode shard : list("/shards")) {
+      if (shard.path("keyspace").asText().equals("orders")) {
+        ((ObjectNode) shard).put("keyspace", "orders+1");
+      }
+    }
+    json.putArray("standbys").add(part("standby").put("problem", problem));
+    return this;
+  }
+
   RecordedCluster inPhase(int shard, String phase) {
     ((ObjectNode) json.at("/shards/" + shard)).put("phase", phase);
     return this;

@@ -21,6 +21,7 @@ public enum FloodKind {
   WATCH("watch", at -> at.watch("")),
   FEED("watch", at -> at.watch("&changes=all")),
   HEALTH("health", at -> at.request("GET", "/health/live", "")),
+  KEYSPACE_HEALTH("keyspaceHealth", at -> at.request("GET", "/health/keyspaces/default", "")),
   OPEN_API("openApi", at -> at.request("GET", "/openapi.json", "")),
 
   // The records of these stay for ten minutes, so they come last.

@@ -18,6 +18,7 @@ import dev.kvorum.kvnode.meta.MetaJson;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.meta.status.NameState;
 import dev.kvorum.kvnode.shard.machine.format.BackupRow;
+import dev.kvorum.kvnode.text.PrintableText;
 import io.helidon.http.Status;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,8 @@ import java.util.function.Function;
 record CopierService(ClusterControl cluster, RowBodies bodies) {
   /** For the positions of as many shards as a keyspace may have. */
   private static final int BODY_BYTES_MAX = 64 << 10;
+
+  private static final int CAUSE_CHARS_MAX = 200;
 
   void bind(AdminRouter router) {
     router.on(
@@ -130,9 +133,14 @@ record CopierService(ClusterControl cluster, RowBodies bodies) {
     try {
       return MetaJson.decode(BodyReader.read(call.request(), BODY_BYTES_MAX), type);
     } catch (IllegalArgumentException e) {
+      // A record's own check says what is wrong. The parser's message around it would be cut off.
+      Throwable cause = e;
+      while (cause.getCause() != null) {
+        cause = cause.getCause();
+      }
       throw JsonRequestBody.bad(
           "The body is not as 'kv standby follow' of this version sends it: "
-              + QueryParameters.quoted(String.valueOf(e.getMessage())));
+              + PrintableText.of(String.valueOf(cause.getMessage()), CAUSE_CHARS_MAX));
     }
   }
 

@@ -158,7 +158,7 @@ final class CatchUp {
    */
   private boolean isServed() throws IOException {
     if (keyspace.shards().isEmpty()) {
-      output.end(new FeedEnd.Gone(WatchClient.Gone.KEYSPACE_NOT_FOUND, HashRange.ALL));
+      output.end(keyspace.endWithoutShards());
       return false;
     }
     return true;

@@ -68,7 +68,7 @@ final class ShardReaders {
   private void followShards() {
     List<HashRange> shards = keyspace.shards();
     if (shards.isEmpty()) {
-      feed.end(new FeedEnd.Gone(WatchClient.Gone.KEYSPACE_NOT_FOUND, HashRange.ALL));
+      feed.end(keyspace.endWithoutShards());
       return;
     }
     // Old readers are retired first, so that no hash ever has two.

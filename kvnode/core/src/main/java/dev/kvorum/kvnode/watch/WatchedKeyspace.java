@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.shard.machine.query.Consistency;
 import dev.kvorum.kvnode.shard.machine.query.ScanRequest;
 import dev.kvorum.kvnode.shard.machine.query.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.ScanResult;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
 import dev.kvorum.kvnode.shard.route.KeyspaceLayout;
@@ -46,7 +47,7 @@ record WatchedKeyspace(WatchContext context, String name, long id, WatchedChange
     return Requester.NODE.in(name);
   }
 
-  /** The ranges of its shards; none if it was dropped. */
+  /** The ranges of its shards; none if it was dropped, retired or replaced. */
   List<HashRange> shards() {
     return context
         .store()
@@ -54,6 +55,18 @@ record WatchedKeyspace(WatchContext context, String name, long id, WatchedChange
         .filter(layout -> layout.id() == id)
         .map(KeyspaceLayout::shards)
         .orElse(List.of());
+  }
+
+  /**
+   * How watches end once the keyspace has no shards. Clients give up a keyspace that is not found.
+   * But if a standby or another keyspace serves the name, they must connect again: they then get
+   * {@code history-gone} from the successor, and list its keys.
+   */
+  FeedEnd endWithoutShards() {
+    Probe byName = probe(WatchCursor.now(id), HashRange.ALL, after(REFUSED_PAUSE_NANOS));
+    return byName.result() instanceof ChangesResult.Refused(Outcome.NoSuchKeyspace _)
+        ? new FeedEnd.Gone(WatchClient.Gone.KEYSPACE_NOT_FOUND, HashRange.ALL)
+        : new FeedEnd.Stopped();
   }
 
   /** Moves a cursor to the present in a range, unless a shard can't go on from it. */

@@ -31,6 +31,7 @@ final class HistoryStore implements KeyValueStore {
   private final List<KeyChange> puts = new ArrayList<>();
   private final Set<Thread> waiting = new HashSet<>();
   private List<HashRange> shards;
+  private Outcome.Refusal withoutShards = new Outcome.NoSuchKeyspace();
 
   /** Runs on a shared reader's thread between the read of a page with changes and its return. */
   volatile Runnable afterSharedRead = () -> {};
@@ -57,6 +58,12 @@ final class HistoryStore implements KeyValueStore {
   synchronized void reshard(int count) {
     shards = HashRange.even(count);
     notifyAll();
+  }
+
+  /** The keyspace has no shards here, as a standby serves in its place. */
+  synchronized void retire() {
+    withoutShards = new Outcome.KeyspaceNotReady();
+    reshard(0);
   }
 
   /** How many threads have ever waited for changes. */
@@ -93,7 +100,7 @@ final class HistoryStore implements KeyValueStore {
     Optional<HashRange> shard =
         shards.stream().filter(range -> range.to() > asked.from()).findFirst();
     if (shard.isEmpty()) {
-      return new ChangesResult.Refused(new Outcome.NoSuchKeyspace());
+      return new ChangesResult.Refused(withoutShards);
     }
     var covered = new HashRange(asked.from(), Math.min(asked.to(), shard.get().to()));
     var cursor = new WatchCursor(1, request.positions());

@@ -70,6 +70,19 @@ class WatchesTest {
     assertEquals(2, encodings.get(), "one measures, one writes");
   }
 
+  /** A client gives a watch up for good when it is told that the keyspace is gone. */
+  @Test
+  void theWatchesOfARetiredKeyspaceEndSoThatTheirClientsConnectAgain() throws Exception {
+    store.put("a", 1);
+    Client following = fromNow("");
+    store.beforeScan = store::retire;
+    Client listing = start("", ChangeStream::beginWithList);
+    clients.clear();
+
+    following.expect("ended");
+    listing.expect("ended");
+  }
+
   @Test
   void eachWatchGetsTheKeysOfItsPrefixWhateverWasWatchedBefore() throws Exception {
     List<String> prefixes = List.of("abcd", "abc", "abd", "a", "b", "");
@@ -208,6 +221,7 @@ class WatchesTest {
                   .orElseThrow()) {
             begin.accept(stream);
             stream.run(client);
+            client.told.add("ended");
           } catch (IOException | RuntimeException e) {
             client.begun.completeExceptionally(e);
             client.told.add(e.toString());

@@ -248,6 +248,10 @@ final class ConnectionPool {
   /** The other connections to an address that has lost a request are likely to lose theirs. */
   void lostAt(InetSocketAddress address) {
     avoid(address, AVOID_BROKEN);
+    closeIdleTo(address);
+  }
+
+  void closeIdleTo(InetSocketAddress address) {
     idle.discardAll(connection -> connection.address.equals(address));
   }
 

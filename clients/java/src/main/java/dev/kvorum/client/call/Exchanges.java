@@ -313,6 +313,12 @@ final class Exchanges {
     if (failure.isLockedKey()) {
       noteLockedKey();
     }
+    // Behind a load balancer, the idle connections lead to the old side of a switch too. A call
+    // that
+    // tried them one by one, with a pause after each, would run out of time.
+    if (failure.detail().is("keyspace-elsewhere")) {
+      pool.closeIdleTo(address);
+    }
     if (response.status() == UNAUTHORIZED && hasOtherToken(token)) {
       return Attempt.failed(AttemptEnd.REFUSED, failure);
     }

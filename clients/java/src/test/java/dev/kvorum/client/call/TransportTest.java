@@ -22,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -79,28 +80,8 @@ class TransportTest {
 
   @Test
   void idleConnectionsThatANatHasForgottenGetNoWriteAndCostOneWait() throws Exception {
-    var together = new CountDownLatch(8);
-    try (var node =
-            new ScriptedNode(
-                request -> {
-                  together.countDown();
-                  assertDoesNotThrow(() -> together.await());
-                  return ok(1, "");
-                });
-        var transport =
-            new Transport(
-                new TransportSettings(
-                    Endpoint.parseList(node.url()), Optional.empty(), 8, MINUTE, false),
-                nanos::get,
-                wallMillis::get)) {
-      IntStream.range(0, 8)
-          .mapToObj(
-              i ->
-                  CompletableFuture.runAsync(
-                      () -> assertDoesNotThrow(() -> put(transport, Repetition.NEVER)),
-                      task -> new Thread(task).start()))
-          .toList()
-          .forEach(CompletableFuture::join);
+    try (var node = new ScriptedNode(afterEightAtOnce(() -> ok(1, "")));
+        var transport = withEightIdleConnections(node)) {
       node.forgotten.addAll(node.connections);
       nanos.set(Duration.ofSeconds(1).toNanos());
 
@@ -109,6 +90,51 @@ class TransportTest {
       assertEquals(List.of(9, 9), List.of(node.requests.size(), node.connections.size()));
       assertEquals(List.of("HEAD /health/live"), node.unanswered);
     }
+  }
+
+  @Test
+  void idleConnectionsToTheOldSideOfASwitchCostOneAttempt() throws Exception {
+    String refusal =
+        ScriptedServer.response(
+            503, ScriptedServer.problemJson("keyspace-elsewhere", "Elsewhere", "Details."));
+    var answers = ScriptedServer.inTurn(refusal, ok(1, ""));
+    try (var node = new ScriptedNode(afterEightAtOnce(() -> answers.apply("")));
+        var transport = withEightIdleConnections(node)) {
+      put(transport, Repetition.NEVER);
+
+      assertEquals(List.of(10, 9), List.of(node.requests.size(), node.connections.size()));
+    }
+  }
+
+  /** Answers the first eight requests when all of them have come. */
+  private static Function<ScriptedNode.Received, String> afterEightAtOnce(Supplier<String> later) {
+    var together = new CountDownLatch(8);
+    return request -> {
+      if (together.getCount() == 0) {
+        return later.get();
+      }
+      together.countDown();
+      assertDoesNotThrow(() -> together.await());
+      return ok(1, "");
+    };
+  }
+
+  private Transport withEightIdleConnections(ScriptedNode node) {
+    var transport =
+        new Transport(
+            new TransportSettings(
+                Endpoint.parseList(node.url()), Optional.empty(), 8, MINUTE, false),
+            nanos::get,
+            wallMillis::get);
+    IntStream.range(0, 8)
+        .mapToObj(
+            i ->
+                CompletableFuture.runAsync(
+                    () -> assertDoesNotThrow(() -> put(transport, Repetition.NEVER)),
+                    task -> new Thread(task).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+    return transport;
   }
 
   @OnBothKindsOfThread

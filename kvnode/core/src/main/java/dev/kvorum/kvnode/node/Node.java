@@ -8,9 +8,7 @@ import dev.kvorum.kvnode.compare.ComparisonOptions;
 import dev.kvorum.kvnode.config.NodeConfig;
 import dev.kvorum.kvnode.config.SettingWarnings;
 import dev.kvorum.kvnode.control.ClusterControl;
-import dev.kvorum.kvnode.control.ClusterViewClient;
 import dev.kvorum.kvnode.control.LeadershipQuery;
-import dev.kvorum.kvnode.control.PropagationCheck;
 import dev.kvorum.kvnode.heap.HeapBudget;
 import dev.kvorum.kvnode.identity.NodeDisk;
 import dev.kvorum.kvnode.kube.PodDiscovery;
@@ -124,7 +122,9 @@ public final class Node implements AutoCloseable {
             config, disk, core.context().map(), lanes, core.joinQueue(), discovery, core::join);
     readiness = new NodeReadiness(core, disk, platform, bootstrap, discovery);
     view = view(self.node());
-    cluster = clusterControl();
+    cluster =
+        core.clusterControl(
+            view::safeToStop, DeploymentDetector.of(config), config.compareInterval());
     spaceMonitor =
         new RepeatedTask(threads.factory("space"), Duration.ofMillis(200), this::checkSpace);
   }
@@ -288,26 +288,6 @@ public final class Node implements AutoCloseable {
             lanes,
             core.deadlines(),
             new LeadershipQuery(core.context(), core.deadlines(), core.reporter())));
-  }
-
-  private ClusterControl clusterControl() {
-    var remoteCalls =
-        new ClusterControl.RemoteCalls(
-            core.router()::change,
-            new ClusterViewClient(core.context(), core.reporter()),
-            view::safeToStop,
-            core.levels(),
-            new PropagationCheck(core.context(), core.deadlines()),
-            core.backups(),
-            core.outages(),
-            core.overviewSource(DeploymentDetector.of(config)));
-    return new ClusterControl(
-        core.context().map(),
-        remoteCalls,
-        core.reporter(),
-        core.context().clock(),
-        core.dateCheck()::isChecked,
-        config.compareInterval());
   }
 
   private NodeControl.Storage storage() {

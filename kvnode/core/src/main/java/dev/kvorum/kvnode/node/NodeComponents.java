@@ -4,11 +4,14 @@ import dev.kvorum.kvnode.admission.AdmittingStore;
 import dev.kvorum.kvnode.admission.Sharing;
 import dev.kvorum.kvnode.backup.BackupControl;
 import dev.kvorum.kvnode.compare.ComparisonOptions;
+import dev.kvorum.kvnode.control.ClusterControl;
+import dev.kvorum.kvnode.control.ClusterViewClient;
 import dev.kvorum.kvnode.control.FeatureLevelUpgrade;
 import dev.kvorum.kvnode.control.FloorUpgrade;
 import dev.kvorum.kvnode.control.JoinQueue;
 import dev.kvorum.kvnode.control.NodeReporter;
 import dev.kvorum.kvnode.control.OutageRequests;
+import dev.kvorum.kvnode.control.PropagationCheck;
 import dev.kvorum.kvnode.identity.DiskMembership;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.log.SyncPolicy;
@@ -46,6 +49,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -310,7 +314,31 @@ public final class NodeComponents {
     return floor;
   }
 
-  OverviewSource overviewSource(Deployment deployment) {
+  /** Takes the requests of the admin API. */
+  public ClusterControl clusterControl(
+      ClusterControl.StopCheck stopCheck,
+      Deployment deployment,
+      Optional<Duration> compareInterval) {
+    var remoteCalls =
+        new ClusterControl.RemoteCalls(
+            router()::change,
+            new ClusterViewClient(context(), reporter),
+            stopCheck,
+            levels(),
+            new PropagationCheck(context(), deadlines()),
+            backups(),
+            outages(),
+            overviewSource(deployment));
+    return new ClusterControl(
+        context().map(),
+        remoteCalls,
+        reporter,
+        context().clock(),
+        dateCheck()::isChecked,
+        compareInterval);
+  }
+
+  private OverviewSource overviewSource(Deployment deployment) {
     return new NodeOverviewSource(
         deployment,
         node.context(),

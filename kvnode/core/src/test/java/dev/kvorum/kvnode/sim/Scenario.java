@@ -79,7 +79,9 @@ public record Scenario(
     /** Months pass, with outages and wrong dates in place of the usual clients and faults. */
     AGED(Feature.LEADERLESS),
     /** Nodes come back from pauses of hours, from sleeps and from old disks, and are cloned. */
-    RETURNED(Feature.LEADERLESS, Feature.WRITERS);
+    RETURNED(Feature.LEADERLESS, Feature.WRITERS),
+    /** A keyspace moves between two clusters, by planned switches and forced promotions. */
+    MIRRORED;
 
     private final Set<Feature> features;
 
@@ -209,7 +211,7 @@ public record Scenario(
 
   /** Whether the run skips time, in which monotonic clocks must not drift. */
   public boolean skipsTime() {
-    return streams.kind() == Kind.AGED || streams.kind() == Kind.RETURNED;
+    return Set.of(Kind.AGED, Kind.RETURNED, Kind.MIRRORED).contains(streams.kind());
   }
 
   /** Whether a fault may cost a node its data: with its disk, or by a power failure. */

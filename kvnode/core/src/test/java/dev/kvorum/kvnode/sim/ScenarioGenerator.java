@@ -77,6 +77,14 @@ final class ScenarioGenerator {
           Fault.IMPOSTOR,
           Fault.WALL_JUMP);
 
+  /** These faults cost a node its identity or its date. */
+  private static final Set<Fault> NOT_IN_MIRRORED_SEEDS =
+      Set.of(Fault.WIPED_DISK, Fault.DAMAGE, Fault.IMPOSTOR, Fault.WALL_JUMP);
+
+  /** The other features need the usual clients. */
+  private static final Set<Feature> FEATURES_OF_MIRRORED_SEEDS =
+      Set.of(Feature.DISTANCES, Feature.SLOW_READS, Feature.LATE_SLICES);
+
   private final Kind kind;
   private final RandomStreams streams;
   private final Set<Feature> features = EnumSet.noneOf(Feature.class);
@@ -102,6 +110,9 @@ final class ScenarioGenerator {
     }
     if (kind == Kind.RETURNED) {
       features.retainAll(FEATURES_OF_RETURNED_SEEDS);
+    }
+    if (kind == Kind.MIRRORED) {
+      features.retainAll(FEATURES_OF_MIRRORED_SEEDS);
     }
     if (kind == Kind.SHARED) {
       features.remove(Feature.LARGE_DATA); // a copy of one large value would take a minute
@@ -132,7 +143,7 @@ final class ScenarioGenerator {
   /** A kind that has much other work gets few of the usual clients. */
   private int clients(SplittableRandom load) {
     return switch (kind) {
-      case LEADERLESS, AGED -> 0;
+      case LEADERLESS, AGED, MIRRORED -> 0;
       case SHARED -> 1;
       case TRANSACTED, RECORDED, RECOVERED, INTERRUPTED, RETURNED -> load.nextInt(3, 4);
       case STEADY, RESHAPED, DECEIVED, BACKED_UP, COUNTED, COMPARED, ZONED -> load.nextInt(3, 11);
@@ -228,6 +239,7 @@ final class ScenarioGenerator {
 
   private int chunkBytesMin() {
     if (features.contains(Feature.DISTANCES)
+        || kind == Kind.MIRRORED
         || features.contains(Feature.LOST_SHARDS)
         || features.contains(Feature.FULL_HISTORY)) {
       return CHUNK_BYTES_MIN_WITH_DISTANCES;
@@ -257,6 +269,7 @@ final class ScenarioGenerator {
     Stream<Fault> drawn =
         Stream.of(Fault.values())
             .filter(fault -> kind != Kind.RETURNED || !NOT_IN_RETURNED_SEEDS.contains(fault))
+            .filter(fault -> kind != Kind.MIRRORED || !NOT_IN_MIRRORED_SEEDS.contains(fault))
             .sorted(Comparator.comparingLong(fault -> streams.deciding(fault).nextLong()))
             .limit(streams.of("fault count").nextInt(2, 7));
     Set<Enum<?>> chosen = new HashSet<>(features);
@@ -290,7 +303,16 @@ final class ScenarioGenerator {
       case COUNTED -> Stream.of(coin ? Fault.RETURNING_LEADER : Fault.DEAF_FOLLOWER);
       case TRANSACTED, RECORDED -> coin ? Stream.of(Fault.WALL_JUMP) : Stream.empty();
       case INTERRUPTED -> Stream.of(Fault.SHARED_ERRORS, coin ? Fault.KILL : Fault.SLOW_BACKGROUND);
-      case STEADY, RESHAPED, BACKED_UP, COMPARED, ZONED, RECOVERED, SHARED, AGED, RETURNED ->
+      case STEADY,
+          RESHAPED,
+          BACKED_UP,
+          COMPARED,
+          ZONED,
+          RECOVERED,
+          SHARED,
+          AGED,
+          RETURNED,
+          MIRRORED ->
           Stream.empty();
     };
   }

@@ -53,4 +53,10 @@ public record SimContext(
   public boolean hasRequests() {
     return now() < scenario.nanos() + Simulation.REQUESTS_AFTER_FAULTS_NANOS;
   }
+
+  /** For a second cluster in the same run. */
+  public SimContext beside(Scenario other) {
+    return new SimContext(
+        other, events, new ClusterHistory(totals), totals, trace, carrier, heldRequests);
+  }
 }

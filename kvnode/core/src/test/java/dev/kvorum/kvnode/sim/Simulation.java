@@ -43,6 +43,7 @@ import dev.kvorum.kvnode.sim.faults.RebuildDrill;
 import dev.kvorum.kvnode.sim.faults.RollingUpgrade;
 import dev.kvorum.kvnode.sim.faults.ZoneDrill;
 import dev.kvorum.kvnode.sim.returns.ReturnedRun;
+import dev.kvorum.kvnode.sim.standbys.MirroredRun;
 import dev.kvorum.kvnode.sim.tests.AgedRun;
 import dev.kvorum.kvnode.sim.users.TwoUsers;
 import dev.kvorum.kvnode.sim.world.SimNetwork;
@@ -238,10 +239,10 @@ public final class Simulation {
 
   private static Result runWithSkips(SimContext context) {
     try {
-      if (context.scenario().streams().kind() == Scenario.Kind.AGED) {
-        AgedRun.run(context);
-      } else {
-        ReturnedRun.run(context);
+      switch (context.scenario().streams().kind()) {
+        case AGED -> AgedRun.run(context);
+        case RETURNED -> ReturnedRun.run(context);
+        default -> MirroredRun.run(context);
       }
       return resultOf(context);
     } catch (SimFailure | RuntimeException e) {

@@ -262,6 +262,14 @@ class SimulationTest {
               "absences in which writers were forgotten",
               "recent disks that were proved old",
               "later writes that won"),
+          Scenario.Kind.MIRRORED,
+          List.of(
+              "promotions: SWITCHED",
+              "promotions: SWITCHED in one cluster",
+              "promotions: FORCED",
+              "writes lost by forced promotions",
+              "days without both clusters",
+              "steps: Prepare ReadOnly"),
           Scenario.Kind.SHARED,
           List.of(
               "floods of PUTS with waits",

@@ -135,7 +135,11 @@ public final class ConvergenceChecker {
         .or(
             () ->
                 map.keyspaces().stream()
-                    .filter(keyspace -> keyspace.settings().closed() && !keyspace.isDropped())
+                    .filter(
+                        keyspace ->
+                            keyspace.settings().closed()
+                                && !keyspace.isDropped()
+                                && !keyspace.isRetired())
                     .map(keyspace -> "still being dropped is " + keyspace)
                     .findFirst())
         .or(

@@ -156,8 +156,8 @@ final class CoreMutations {
 
   static Mutation keepsItsVersionsAtAnAbsorb() {
     return Mutation.redirects(
-        "shard.machine.KeyValueMachine",
-        "takeOver",
+        "shard.machine.MergingShard",
+        "absorbing",
         "shard.machine.format.Counters.absorbing",
         "withOwnVersion");
   }

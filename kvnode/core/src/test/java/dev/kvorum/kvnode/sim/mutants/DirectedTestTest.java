@@ -23,9 +23,9 @@ class DirectedTestTest {
 
   @Test
   void aTestFailsInTheClassesOfItsMutantOnly() {
-    DirectedTest test = MutantCatchers.read().testOf(Mutant.COUNTS_OLD_EPOCHS).orElseThrow();
+    DirectedTest test = MutantCatchers.read().testOf(ClusterMutant.COUNTS_OLD_EPOCHS).orElseThrow();
     assertEquals(new Result.Passed(), test.run(ORIGINAL, LIMIT));
-    var broken = new MutantLoader(Mutant.COUNTS_OLD_EPOCHS, ORIGINAL);
+    var broken = new MutantLoader(ClusterMutant.COUNTS_OLD_EPOCHS, ORIGINAL);
     assertInstanceOf(Result.Failed.class, test.run(broken, LIMIT));
   }
 

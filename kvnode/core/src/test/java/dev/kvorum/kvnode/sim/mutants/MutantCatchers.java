@@ -5,11 +5,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.EnumMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -22,7 +23,8 @@ final class MutantCatchers {
   private static final Path FILE = Path.of("src/test/resources/sim/mutants.txt");
 
   private final Path file;
-  private final Map<Mutant, String> catchers = new EnumMap<>(Mutant.class);
+  private final Map<Mutant, String> catchers =
+      new TreeMap<>(Comparator.comparingInt(List.of(Mutant.values())::indexOf));
 
   private MutantCatchers(Path file) {
     this.file = file;

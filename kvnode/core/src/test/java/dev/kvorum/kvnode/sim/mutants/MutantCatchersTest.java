@@ -41,10 +41,11 @@ class MutantCatchersTest {
     Path file = folder.resolve("mutants.txt");
     Files.write(file, List.of("WAS_TAKEN_AWAY 3", "FORGETS_THE_VOTE 7", "DISKS_LIE log.ATest#b"));
     MutantCatchers known = MutantCatchers.read(file);
-    assertEquals(OptionalLong.empty(), known.seedOf(Mutant.SKIPS_THE_FORCE));
-    assertEquals(OptionalLong.empty(), known.seedOf(Mutant.DISKS_LIE));
-    assertEquals(Optional.of(new DirectedTest("log.ATest", "b")), known.testOf(Mutant.DISKS_LIE));
-    known.put(Mutant.SKIPS_THE_FORCE, 12);
+    assertEquals(OptionalLong.empty(), known.seedOf(ClusterMutant.SKIPS_THE_FORCE));
+    assertEquals(OptionalLong.empty(), known.seedOf(ClusterMutant.DISKS_LIE));
+    assertEquals(
+        Optional.of(new DirectedTest("log.ATest", "b")), known.testOf(ClusterMutant.DISKS_LIE));
+    known.put(ClusterMutant.SKIPS_THE_FORCE, 12);
     assertEquals(
         List.of("SKIPS_THE_FORCE 12", "FORGETS_THE_VOTE 7", "DISKS_LIE log.ATest#b"),
         Files.readAllLines(file));

@@ -12,13 +12,13 @@ class MutantHuntTest {
   private static final Optional<Map.Entry<Long, String>> FOUND =
       Optional.of(Map.entry(2_000_000_000L, "a stale read"));
 
-  private final MutantHunt hunt = new MutantHunt(Mutant.DISKS_LIE, 1, 5, 30);
+  private final MutantHunt hunt = new MutantHunt(ClusterMutant.DISKS_LIE, 1, 5, 30);
 
   @Test
   void theFirstSeedThatFailsByTheMutantAloneCounts() {
     var caught = hunt.search(seed -> seed < 2 ? Optional.empty() : FOUND, seed -> seed != 2);
     assertEquals(
-        Optional.of(new MutantHunt.Catch(Mutant.DISKS_LIE, 3, 62, "a stale read")), caught);
+        Optional.of(new MutantHunt.Catch(ClusterMutant.DISKS_LIE, 3, 62, "a stale read")), caught);
   }
 
   @Test

@@ -11,7 +11,7 @@ import java.lang.classfile.CodeBuilder;
 import java.lang.reflect.Method;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each mutant changes the code that it names, and one that would change nothing is refused. */
 class MutationTest {
@@ -19,7 +19,7 @@ class MutationTest {
   private static final ClassLoader ORIGINAL = MutationTest.class.getClassLoader();
 
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("dev.kvorum.kvnode.sim.mutants.Mutant#values")
   void everyMutantFindsItsPlaces(Mutant mutant) throws ClassNotFoundException {
     var loader = new MutantLoader(mutant, ORIGINAL);
     for (Mutation mutation : mutant.mutations()) {
@@ -54,7 +54,7 @@ class MutationTest {
 
   @Test
   void aSeedIsTheSameInClassesOfItsOwn() throws ReflectiveOperationException {
-    var loader = new MutantLoader(Mutant.TRUSTS_A_LEASE_AFTER_ITS_END, ORIGINAL);
+    var loader = new MutantLoader(ClusterMutant.TRUSTS_A_LEASE_AFTER_ITS_END, ORIGINAL);
     Method of =
         loader.loadClass(Scenario.class.getName()).getDeclaredMethod("of", long.class, long.class);
     of.setAccessible(true); // another loader makes it another package

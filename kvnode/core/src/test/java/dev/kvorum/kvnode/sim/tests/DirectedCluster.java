@@ -67,7 +67,7 @@ public final class DirectedCluster implements AutoCloseable {
   static final ReplicaContext.Limits TIGHT =
       new ReplicaContext.Limits(1024, 4 << 10, 256 << 10, 1024, 256, 96 << 10, 64 << 10);
 
-  static final WalOptions WAL = wal(SyncPolicy.ALWAYS);
+  public static final WalOptions WAL = wal(SyncPolicy.ALWAYS);
 
   private static final long TIMEOUT_NANOS = 60 * SECOND;
 

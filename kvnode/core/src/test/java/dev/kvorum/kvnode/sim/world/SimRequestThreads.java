@@ -9,6 +9,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.AbstractOwnableSynchronizer;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -20,7 +21,8 @@ final class SimRequestThreads implements Executor {
 
   private static final Constructor<?> BUILDER = builder();
 
-  private final SimNode node;
+  private final SimCarrier carrier;
+  private final BiConsumer<Long, Runnable> timer;
   private final LongSupplier delay;
   private Optional<Throwable> failure = Optional.empty();
 
@@ -28,7 +30,15 @@ final class SimRequestThreads implements Executor {
    * @param delay how long a thread waits for a processor each time that it can run
    */
   SimRequestThreads(SimNode node, LongSupplier delay) {
-    this.node = node;
+    this(node.carrier(), node::after, delay);
+  }
+
+  /**
+   * @param timer runs a task after some time, if the process still lives then
+   */
+  SimRequestThreads(SimCarrier carrier, BiConsumer<Long, Runnable> timer, LongSupplier delay) {
+    this.carrier = carrier;
+    this.timer = timer;
     this.delay = delay;
   }
 
@@ -75,10 +85,10 @@ final class SimRequestThreads implements Executor {
      */
     @Override
     public void execute(Runnable continuation) {
-      if (node.carrier().isCurrent() && (!isCarried || node.carrier().takePreemption())) {
+      if (carrier.isCurrent() && (!isCarried || carrier.takePreemption())) {
         scheduled = true;
-        long nanos = delay.getAsLong() + node.carrier().takeStallNanos(thread);
-        node.after(nanos, () -> goOn(continuation));
+        long nanos = delay.getAsLong() + carrier.takeStallNanos(thread);
+        timer.accept(nanos, () -> goOn(continuation));
       } else {
         unlocked.add(continuation);
       }
@@ -87,9 +97,9 @@ final class SimRequestThreads implements Executor {
     private void goOn(Runnable continuation) {
       scheduled = false;
       isCarried = true;
-      node.carrier().carry(thread, continuation);
+      carrier.carry(thread, continuation);
       while (!scheduled && isHeldUp()) {
-        node.carrier().carry(thread, nextUnlocked());
+        carrier.carry(thread, nextUnlocked());
       }
       isCarried = false;
       Optional<Throwable> thrown = failure;

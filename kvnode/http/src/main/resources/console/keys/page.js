@@ -26,11 +26,22 @@ export const keysPage = {
   leave: () => moveTo(undefined),
 };
 
+/** Whether the keyspace of the present address refuses all requests here. */
+let isElsewhere = false;
+
 function enter(/** @type {Place} */ place) {
   const before = shownPlace;
   const isTyping = document.activeElement?.closest(".key-search");
-  moveTo(KEYSPACE_NAME.test(place.keyspace) ? place : undefined);
+  isElsewhere = isServedElsewhere(place.keyspace);
+  moveTo(KEYSPACE_NAME.test(place.keyspace) && !isElsewhere ? place : undefined);
   if (before && !isTyping) afterRedraw(() => followWithFocus(before, place));
+}
+
+/** A request for such a keyspace would fail, and an idle cluster would then warn of failures. */
+function isServedElsewhere(/** @type {string} */ name) {
+  const { keyspaces = [], standbys = [] } = live.overview ?? {};
+  const holder = keyspaces.find((keyspace) => keyspace.name === name);
+  return holder ? holder.phase === "retired" : standbys.some((standby) => standby.name === name);
 }
 
 /** The link that was used may be gone or hidden now, and the keyboard would begin at the top. */
@@ -48,6 +59,14 @@ function view(/** @type {Place} */ place) {
     const text = "A name has a-z, 0-9 and -, and begins with a letter.";
     return html`${toolbar(place)}
       <div class="card">${empty({ icon: "keyspaces", title: "No such keyspace", text })}</div>`;
+  }
+  if (isElsewhere) {
+    const text =
+      "Here it is a standby, or was retired for one. Use the console of the cluster that serves it.";
+    return html`${toolbar(place)}
+      <div class="card">
+        ${empty({ icon: "keyspaces", title: "This keyspace isn’t served here", text })}
+      </div>`;
   }
   return html`${toolbar(place)}
     <div class="key-panes">${listView(place)} ${place.key ? detailView(place) : nothing}</div>`;
@@ -69,9 +88,10 @@ function toolbar(/** @type {Place} */ place) {
       label: "New key",
       icon: "plus",
       kind: "primary",
-      disabled: KEYSPACE_NAME.test(place.keyspace)
-        ? lacksAnyWrite(place.keyspace)
-        : "Choose a keyspace first.",
+      disabled:
+        KEYSPACE_NAME.test(place.keyspace) && !isElsewhere
+          ? lacksAnyWrite(place.keyspace)
+          : "Choose a keyspace first.",
       onClick: () => openNewKey(place),
     })}
   </div>`;

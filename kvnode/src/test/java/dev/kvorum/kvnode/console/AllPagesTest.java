@@ -100,6 +100,27 @@ class AllPagesTest {
   }
 
   @Test
+  void thePageKeysSendsNoRequestForARetiredKeyspace() {
+    var requests = new AtomicInteger();
+    node.proxy()
+        .intercept(
+            "GET /kv/",
+            _ -> {
+              requests.incrementAndGet();
+              return Answer.json("{\"rows\":[]}");
+            });
+    node.show(new RecordedCluster(4, 2).withStalledStandby("its copier has ended"));
+    browser.open(node.url("#/keyspaces"));
+    browser.awaitText("Retired");
+
+    browser.click("Keys");
+
+    browser.awaitText("This keyspace isn’t served here");
+    browser.screenshots("keys-retired");
+    assertEquals(0, requests.get());
+  }
+
+  @Test
   void topShowsUsersAndKeepsKeysText() {
     String top =
         """

@@ -95,7 +95,8 @@ class ComparisonCommandTest {
   void nothingIsEqualWhereNothingIsCompared() {
 
     cluster.state = ScriptedCluster.formed(1, 1, 2).state;
-    assertEquals("UNKNOWN no shard of a Raft keyspace has two replicas to compare", verdict(AT));
+    assertEquals(
+        "UNKNOWN no shard of a serving Raft keyspace has two replicas to compare", verdict(AT));
   }
 
   private Attempt attempt(long shard) {

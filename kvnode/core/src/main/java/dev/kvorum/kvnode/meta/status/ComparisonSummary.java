@@ -99,7 +99,7 @@ public record ComparisonSummary(
   private static Optional<String> doubt(
       List<ShardDescriptor> shards, long nowMillis, long validMillis) {
     if (shards.isEmpty()) {
-      return Optional.of("no shard of a Raft keyspace has two replicas to compare");
+      return Optional.of("no shard of a serving Raft keyspace has two replicas to compare");
     }
     return shards.stream()
         .flatMap(shard -> doubt(shard, nowMillis, validMillis).stream())

@@ -116,6 +116,10 @@ public record CopySummary(
   /** What happens, with the figures; without a capital and a full stop. */
   public String text(ClusterState state) {
     String node = state.node(nodes.getFirst()).map(NodeInfo::label).orElse("a node");
+    String loader =
+        state.keyspace(keyspace).filter(found -> found.standby().isWaiting()).isPresent()
+            ? "the copier of a standby"
+            : "a restore";
     String what =
         switch (kind) {
           case SNAPSHOT -> "the new replica receives its snapshot (step 1 of 2)";
@@ -130,8 +134,8 @@ public record CopySummary(
               "the resharding of keyspace %s is still copying keys, most on %s"
                   .formatted(keyspace, node);
           case BACKUP -> "a backup reads keyspace " + keyspace;
-          case RESTORE -> "a restore loads keyspace " + keyspace;
-          case RESTORE_CHECK -> "a restore checks keyspace " + keyspace;
+          case RESTORE -> loader + " loads keyspace " + keyspace;
+          case RESTORE_CHECK -> loader + " checks keyspace " + keyspace;
         };
     return what + ": " + figures();
   }

@@ -86,6 +86,41 @@ spec:
                       type: "string"
                     maxItems: 64
                     type: "array"
+                  service:
+                    description: "A Service NAME-admin for the TLS admin port 9443,\
+                      \ as for the copier of a standby elsewhere. The NetworkPolicy\
+                      \ then admits everybody to that port."
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          type: "string"
+                        description: "Added to the Service."
+                        type: "object"
+                      labels:
+                        additionalProperties:
+                          type: "string"
+                        description: "Added to the Service."
+                        type: "object"
+                      loadBalancerSourceRanges:
+                        description: "The networks that the load balancer admits,\
+                          \ as 10.0.0.0/8."
+                        items:
+                          type: "string"
+                        type: "array"
+                      type:
+                        description: "Without: ClusterIP. The others let clients in\
+                          \ from outside."
+                        enum:
+                        - "ClusterIP"
+                        - "LoadBalancer"
+                        - "NodePort"
+                        type: "string"
+                    type: "object"
+                    x-kubernetes-validations:
+                    - message: "service.loadBalancerSourceRanges needs service.type:\
+                        \ LoadBalancer"
+                      rule: "!has(self.loadBalancerSourceRanges) || (has(self.type)\
+                        \ && self.type == 'LoadBalancer')"
                 type: "object"
                 x-kubernetes-validations:
                 - message: "admin.namespaces must be names of namespaces, as monitoring"
@@ -1180,12 +1215,12 @@ spec:
                   annotations:
                     additionalProperties:
                       type: "string"
-                    description: "Added to the Service for clients."
+                    description: "Added to the Service."
                     type: "object"
                   labels:
                     additionalProperties:
                       type: "string"
-                    description: "Added to the Service for clients."
+                    description: "Added to the Service."
                     type: "object"
                   loadBalancerSourceRanges:
                     description: "The networks that the load balancer admits, as 10.0.0.0/8."
@@ -1413,6 +1448,10 @@ spec:
                 \ that is refused reads everything on the nodes' own port"
               rule: "!has(self.access) || self.access.mode != 'Enforced' || (has(self.tls)\
                 \ && self.tls.nodes == 'Required')"
+            - message: "admin.service needs access.mode: Enforced, or everybody who\
+                \ reaches it is an administrator"
+              rule: "!has(self.admin) || !has(self.admin.service) || (has(self.access)\
+                \ && self.access.mode == 'Enforced')"
             - message: "tokens would cross the ingress in the clear: set ingress.tlsSecretName,\
                 \ or ingress.enabled: false, or accept it with ingress.plain: true"
               optionalOldSelf: true

@@ -104,6 +104,10 @@ spec:
                 maxLength: 32
                 pattern: "^[+]?[.]?[0-9]{1,32}([.][0-9]{0,32})?([^0-9].{0,3})?$"
                 type: "string"
+              readOnly:
+                description: "Whether writes are refused. Without: false at first,\
+                  \ and then what kv keyspaces set has chosen."
+                type: "boolean"
               replicationFactor:
                 description: "Odd; without: that of the cluster at first. In leaderless\
                   \ it can't be changed. The KVCluster sets that of default."
@@ -211,6 +215,9 @@ spec:
                     description: "0 for none."
                     format: "int64"
                     type: "integer"
+                  readOnly:
+                    description: "Whether writes are refused."
+                    type: "boolean"
                   replicationFactor:
                     description: "The number of replicas of each shard."
                     format: "int32"

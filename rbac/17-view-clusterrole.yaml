@@ -8,5 +8,5 @@ metadata:
     app.kubernetes.io/name: kvorum-operator
 rules:
 - apiGroups: [kvorum.dev]
-  resources: [kvclusters, kvkeyspaces, kvrestores, kvusers]
+  resources: [kvclusters, kvkeyspaces, kvrestores, kvstandbys, kvusers]
   verbs: [get, list, watch]

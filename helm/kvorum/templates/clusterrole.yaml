@@ -7,15 +7,16 @@ metadata:
     {{- include "kvorum.release" . | nindent 4 }}
   {{- include "kvorum.annotations" (list $ dict) }}
 rules:
-# The operator reconciles clusters, keyspaces, users and restores. It writes only their status, and the finalizers that drop keyspaces and revoke tokens.
+# The operator reconciles clusters, keyspaces, users, restores and standbys. It writes only their status, and the finalizers that drop
+# keyspaces and revoke tokens.
 - apiGroups: [kvorum.dev]
-  resources: [kvclusters, kvrestores]
+  resources: [kvclusters, kvrestores, kvstandbys]
   verbs: [get, list, watch]
 - apiGroups: [kvorum.dev]
   resources: [kvkeyspaces, kvusers]
   verbs: [get, list, watch, patch]
 - apiGroups: [kvorum.dev]
-  resources: [kvclusters/status, kvkeyspaces/status, kvrestores/status, kvusers/status]
+  resources: [kvclusters/status, kvkeyspaces/status, kvrestores/status, kvstandbys/status, kvusers/status]
   verbs: [get, patch, update]
 # Needed for owner references to a cluster where the API server checks them.
 - apiGroups: [kvorum.dev]
@@ -35,8 +36,12 @@ rules:
   resources: [configmaps]
   verbs: [get, create, patch, delete]
 - apiGroups: [""]
-  resources: [services, serviceaccounts]
+  resources: [serviceaccounts]
   verbs: [get, create, patch]
+# The Service of the admin port is deleted when the spec no longer has it.
+- apiGroups: [""]
+  resources: [services]
+  verbs: [get, create, patch, delete]
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get, list, watch, create, patch]
@@ -68,7 +73,8 @@ rules:
 - apiGroups: [kvorum.dev]
   resources: [kvrestores]
   verbs: [create, delete]
-# Jobs say how a backup has ended. One that can't start is deleted when the spec changes, or it would block the next. Each KVRestore gets one.
+# Jobs say how a backup has ended. One that can't start is deleted when the spec changes, or it would block the next. Each KVRestore and each
+# KVStandby gets one.
 - apiGroups: [batch]
   resources: [jobs]
   verbs: [get, list, create, delete]

@@ -10,5 +10,5 @@ metadata:
   {{- include "kvorum.annotations" (list $ dict) }}
 rules:
 - apiGroups: [kvorum.dev]
-  resources: [kvclusters, kvkeyspaces, kvrestores, kvusers]
+  resources: [kvclusters, kvkeyspaces, kvrestores, kvstandbys, kvusers]
   verbs: [get, list, watch]

@@ -146,6 +146,14 @@ spec:
           app.kubernetes.io/component: "restore"
           app.kubernetes.io/instance: "kv"
           app.kubernetes.io/name: "kvorum-restore"
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/component: "standby"
+          app.kubernetes.io/instance: "kv"
+          app.kubernetes.io/name: "kvorum-standby"
+    - podSelector:
+        matchLabels:
+          kvorum.dev/source-cluster: "kv"
     ports:
     - port: 9080
   podSelector:

@@ -156,6 +156,14 @@ spec:
           app.kubernetes.io/component: "restore"
           app.kubernetes.io/instance: "orders"
           app.kubernetes.io/name: "kvorum-restore"
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/component: "standby"
+          app.kubernetes.io/instance: "orders"
+          app.kubernetes.io/name: "kvorum-standby"
+    - podSelector:
+        matchLabels:
+          kvorum.dev/source-cluster: "orders"
     ports:
     - port: 9080
   podSelector:

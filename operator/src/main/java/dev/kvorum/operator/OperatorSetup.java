@@ -3,12 +3,14 @@ package dev.kvorum.operator;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVRestore;
+import dev.kvorum.operator.api.KVStandby;
 import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.keyspace.KeyspaceReconciler;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.reconcile.ClusterReconciler;
 import dev.kvorum.operator.reconcile.OperatorMetrics;
 import dev.kvorum.operator.restore.RestoreReconciler;
+import dev.kvorum.operator.standby.StandbyReconciler;
 import dev.kvorum.operator.user.UserReconciler;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ListOptions;
@@ -102,13 +104,17 @@ public record OperatorSetup(String name, Set<String> namespaces, String leaseNam
       cleanup.cover(
           operator.register(new RestoreReconciler(client, admin, name), this::setNamespaces));
     }
+    if (isKnown(client, KVStandby.class)) {
+      cleanup.cover(
+          operator.register(new StandbyReconciler(client, admin, name), this::setNamespaces));
+    }
     return operator;
   }
 
   /**
    * Where users apply manifests by hand, the CRD or the roles may still be those of an earlier
-   * operator, which knew no keyspaces, users or restores. A namespace that refuses clusters too
-   * says nothing about that: it was deleted, with the operator's RoleBinding.
+   * operator, which knew no keyspaces, users, restores or standbys. A namespace that refuses
+   * clusters too says nothing about that: it was deleted, with the operator's RoleBinding.
    */
   private boolean isKnown(KubernetesClient client, Class<? extends HasMetadata> kind) {
     for (String namespace : namespaces.isEmpty() ? Set.of("") : namespaces) {

@@ -11,7 +11,8 @@
  *   <li>{@code model}: builds Kubernetes objects from the resource. Pure.
  *   <li>{@code reconcile}: executes the step, and writes status and Events.
  *   <li>{@code tls}: checks, issues and renews the nodes' certificate.
- *   <li>{@code keyspace}, {@code user}, {@code restore}: the reconcilers of the other resources.
+ *   <li>{@code keyspace}, {@code user}, {@code restore}, {@code standby}: the reconcilers of the
+ *       other resources.
  * </ol>
  *
  * <p>A running cluster doesn't need the operator. The operator holds no state: its journal is in

@@ -24,4 +24,7 @@ public record AdminAccess(
                 + " port; [] for none. Without: pods with this label of any namespace. The nodes,"
                 + " the operator and kubelet always may.")
         @Size(max = 64)
-        List<@Size(max = 63) String> namespaces) {}
+        List<@Size(max = 63) String> namespaces,
+    @JsonPropertyDescription(
+            "A Service NAME-admin for the TLS admin port 9443, as for the copier of a standby elsewhere. The NetworkPolicy then admits everybody to that port.")
+        ServiceAccess service) {}

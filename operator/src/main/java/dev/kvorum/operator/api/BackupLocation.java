@@ -57,5 +57,9 @@ public record BackupLocation(
         @Pattern("^[-A-Za-z0-9:/_.]+$")
         String kmsKeyId) {
 
+  /** For the pod of a Job that touches no backups. */
+  public static final BackupLocation NONE =
+      new BackupLocation(null, null, null, null, null, null, null);
+
   static final String NAME = "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$";
 }

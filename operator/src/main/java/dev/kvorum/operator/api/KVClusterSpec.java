@@ -169,6 +169,11 @@ import java.util.Map;
     message =
         "access.mode: Enforced needs tls.nodes: Required, or a client that is refused reads"
             + " everything on the nodes' own port")
+@ValidationRule(
+    value =
+        "!has(self.admin) || !has(self.admin.service) || (has(self.access) && self.access.mode == 'Enforced')",
+    message =
+        "admin.service needs access.mode: Enforced, or everybody who reaches it is an administrator")
 // A cluster that is in this state already stays changeable: its clients depend on the Ingress.
 @ValidationRule(
     value =

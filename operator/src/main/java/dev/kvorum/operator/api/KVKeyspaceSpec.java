@@ -81,6 +81,9 @@ public record KVKeyspaceSpec(
     @JsonPropertyDescription("Whether nodes log who writes which key. Without: false at first.")
         Boolean logWrites,
     @JsonPropertyDescription(
+            "Whether writes are refused. Without: false at first, and then what kv keyspaces set has chosen.")
+        Boolean readOnly,
+    @JsonPropertyDescription(
             "Can't be changed; without: raft. In leaderless, shards can't be either.")
         KeyspaceMode mode,
     @JsonPropertyDescription("Can't be changed; without: that of the cluster.") Engine engine,

@@ -30,6 +30,7 @@ public record KVKeyspaceStatus(
       @JsonPropertyDescription("keys, renewals or values.") String historyKeeps,
       @JsonPropertyDescription("0 for none.") Long quotaBytes,
       @JsonPropertyDescription("Whether nodes log its writes.") Boolean logWrites,
+      @JsonPropertyDescription("Whether writes are refused.") Boolean readOnly,
       @JsonPropertyDescription("raft or leaderless.") String mode,
       @JsonPropertyDescription("Its storage engine.") String engine,
       @JsonPropertyDescription("The number of replicas of each shard.")

@@ -7,7 +7,7 @@ import io.fabric8.generator.annotation.ValidationRule;
 import java.util.List;
 import java.util.Map;
 
-/** The clients' Service. It never has the admin or the peer port. */
+/** The clients' Service, or that of the TLS admin port. Neither has the peer port. */
 @ValidationRule(
     value =
         "!has(self.loadBalancerSourceRanges) || (has(self.type) && self.type == 'LoadBalancer')",
@@ -18,8 +18,8 @@ public record ServiceAccess(
         Type type,
     @JsonPropertyDescription("The networks that the load balancer admits, as 10.0.0.0/8.")
         List<String> loadBalancerSourceRanges,
-    @JsonPropertyDescription("Added to the Service for clients.") Map<String, String> labels,
-    @JsonPropertyDescription("Added to the Service for clients.") Map<String, String> annotations) {
+    @JsonPropertyDescription("Added to the Service.") Map<String, String> labels,
+    @JsonPropertyDescription("Added to the Service.") Map<String, String> annotations) {
 
   public static final ServiceAccess DEFAULT = new ServiceAccess(null, null, null, null);
 

@@ -116,7 +116,7 @@ public record BackupHistory(BackupStatus before, Optional<CronJob> cronJob, Back
     JsonNode result =
         newlyVerified().map(JobState.Complete::result).orElse(MissingNode.getInstance());
     List<String> warnings = new ArrayList<>();
-    List<String> leftOut = result.path("leftOut").findValuesAsText("name");
+    List<String> leftOut = leftOut(result);
     if (!leftOut.isEmpty()) {
       warnings.add("it lacks the keyspaces " + String.join(", ", leftOut));
     }
@@ -124,6 +124,16 @@ public record BackupHistory(BackupStatus before, Optional<CronJob> cronJob, Back
       warnings.add(result.path("warning").asText());
     }
     return warnings;
+  }
+
+  /** The keyspaces that a Job has left out. A retired one is no loss: a standby has its data. */
+  static List<String> leftOut(JsonNode result) {
+    return result
+        .path("leftOut")
+        .valueStream()
+        .filter(each -> !each.path("reason").asText().equals("retired"))
+        .map(each -> each.path("name").asText())
+        .toList();
   }
 
   /** The CronJob remembers a Job that was deleted before the operator saw it. */

@@ -72,7 +72,7 @@ public record IncrementHistory(
             .orElse(null),
         failure.orElse(null),
         names(
-            news.map(each -> each.result().path("leftOut").findValuesAsText("name")),
+            news.map(each -> BackupHistory.leftOut(each.result())),
             BackupStatus.Increments::leftOut),
         names(news.map(IncrementHistory::whole), BackupStatus.Increments::whole));
   }

@@ -12,7 +12,7 @@ import java.util.Optional;
 /**
  * The settings that a resource names, as the nodes' admin port takes them.
  *
- * @param body of a request that makes or changes the keyspace
+ * @param body all settings that the resource names
  */
 record DesiredKeyspace(String name, KeyspaceSettings body) {
   static final String TTL = "defaultTtl";
@@ -37,7 +37,27 @@ record DesiredKeyspace(String name, KeyspaceSettings body) {
             Optional.ofNullable(spec.engine()).map(engine -> engine.text()),
             Optional.ofNullable(spec.replicationFactor()).filter(_ -> isSized),
             Optional.ofNullable(spec.logWrites()),
-            Optional.empty()));
+            Optional.ofNullable(spec.readOnly())));
+  }
+
+  /**
+   * The body of a request that makes the keyspace, or changes the current one. It names {@code
+   * readOnly} only to change it: {@code false} would also end the pause of a switch that has begun
+   * since the keyspace was read.
+   */
+  KeyspaceSettings changeOf(Optional<KeyspaceInfo> current) {
+    boolean isReadOnly = current.filter(KeyspaceInfo::readOnly).isPresent();
+    return new KeyspaceSettings(
+        body.shards(),
+        body.defaultTtl(),
+        body.history(),
+        body.historyKeeps(),
+        body.quotaBytes(),
+        body.mode(),
+        body.engine(),
+        body.replicationFactor(),
+        body.logWrites(),
+        body.readOnly().filter(wanted -> wanted != isReadOnly));
   }
 
   /** Whether a keyspace has all of these settings, or is on its way there. */
@@ -48,6 +68,7 @@ record DesiredKeyspace(String name, KeyspaceSettings body) {
         && isMet(body.historyKeeps(), current.historyKeeps())
         && isMet(body.quotaBytes(), current.quotaBytes())
         && isMet(body.logWrites(), current.logWrites())
+        && isMet(body.readOnly(), current.readOnly())
         && isMet(body.mode(), current.mode().orElse(""))
         && isMet(body.engine(), current.engine())
         && isMet(body.replicationFactor(), current.replicationFactor());

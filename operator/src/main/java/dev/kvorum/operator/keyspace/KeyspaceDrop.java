@@ -7,6 +7,7 @@ import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.observe.AdminResponse;
 import dev.kvorum.operator.observe.ClusterNodes;
+import dev.kvorum.operator.observe.KeyspacePhases;
 import dev.kvorum.operator.reconcile.EventPublisher;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -62,8 +63,15 @@ final class KeyspaceDrop {
     if (!read.isSuccess()) {
       throw new IOException(read.why());
     }
-    // A restore changes the id. If the status has another one, the settings must fit.
     KeyspaceInfo current = read.value();
+    if (KeyspacePhases.isSwitching(current)) {
+      throw new IOException("the keyspace is switching to a standby");
+    }
+    if (KeyspacePhases.isRetired(current)) {
+      kept(resource, "it is retired, and stays until a standby of this cluster replaces it");
+      return;
+    }
+    // A restore changes the id. If the status has another one, the settings must fit.
     String id = current.id();
     if (!RecordedStatus.of(resource).id().equals(Optional.of(id))
         && !DesiredKeyspace.of(resource).isMetBy(current)) {

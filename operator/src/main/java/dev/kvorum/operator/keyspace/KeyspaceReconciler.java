@@ -1,5 +1,6 @@
 package dev.kvorum.operator.keyspace;
 
+import dev.kvorum.client.admin.AdminBodies.KeyspaceSettings;
 import dev.kvorum.client.admin.AdminJson;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
@@ -10,6 +11,7 @@ import dev.kvorum.operator.api.KVKeyspaceStatus;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.observe.AdminResponse;
 import dev.kvorum.operator.observe.ClusterNodes;
+import dev.kvorum.operator.observe.KeyspacePhases;
 import dev.kvorum.operator.observe.NodeAdminClient;
 import dev.kvorum.operator.reconcile.ClusterResources;
 import dev.kvorum.operator.reconcile.EventPublisher;
@@ -152,20 +154,39 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
   private KeyspaceState settled(KVCluster cluster, DesiredKeyspace desired) throws IOException {
     AdminResponse<KeyspaceInfo> current =
         nodes.ask(cluster, AdminRoutes.KEYSPACE.of(desired.name()));
-    boolean isThere = current.isSuccess() && desired.isMetBy(current.value());
-    if (isThere || !current.isSuccess() && current.status() != NOT_FOUND) {
+    if (!current.isSuccess() && current.status() != NOT_FOUND) {
       return KeyspaceState.of(current);
     }
+    Optional<KeyspaceInfo> found =
+        current.isSuccess() ? Optional.of(current.value()) : Optional.empty();
+    Optional<KeyspaceState> untouchable =
+        found.isPresent() ? KeyspaceState.handedOver(found.get()) : reserved(cluster, desired);
+    if (untouchable.isPresent()) {
+      return untouchable.get();
+    }
+    if (found.filter(desired::isMetBy).isPresent()) {
+      return KeyspaceState.of(current);
+    }
+    KeyspaceSettings change = desired.changeOf(found);
     AdminResponse<KeyspaceInfo> changed =
-        nodes.ask(cluster, AdminRoutes.PUT_KEYSPACE.with(desired.body(), desired.name()));
+        nodes.ask(cluster, AdminRoutes.PUT_KEYSPACE.with(change, desired.name()));
     LOG.log(
         Level.INFO,
         "keyspace {0} of {1}: asked for {2}: HTTP {3}",
         desired.name(),
         cluster.getMetadata().getName(),
-        AdminJson.write(desired.body()),
+        AdminJson.write(change),
         changed.status());
     return KeyspaceState.of(changed).orAsIn(current);
+  }
+
+  /** The nodes refuse to make a keyspace with a name that a standby is to get. */
+  private Optional<KeyspaceState> reserved(KVCluster cluster, DesiredKeyspace desired)
+      throws IOException {
+    return nodes.read(cluster, AdminRoutes.KEYSPACES).keyspaces().stream()
+        .filter(each -> KeyspacePhases.isStandbyOf(desired.name(), each))
+        .findFirst()
+        .map(KeyspaceState::reserved);
   }
 
   private UpdateControl<KVKeyspace> deleted(KVKeyspace keyspace, Context<KVKeyspace> context) {
@@ -191,8 +212,7 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
     KVKeyspaceStatus status = state.asStatusOf(keyspace, warnings);
     ResourceProblems.warnOfNew(events, keyspace, status);
     statusWriter.write(keyspace, status);
-    return UpdateControl.<KVKeyspace>noUpdate()
-        .rescheduleAfter(state.isReady() || !state.isAccepted() ? IDLE : WAITING);
+    return UpdateControl.<KVKeyspace>noUpdate().rescheduleAfter(state.isLasting() ? IDLE : WAITING);
   }
 
   private Optional<KVCluster> clusterOf(KVKeyspace keyspace) {

@@ -5,6 +5,7 @@ import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVKeyspaceStatus;
 import dev.kvorum.operator.observe.AdminResponse;
+import dev.kvorum.operator.observe.KeyspacePhases;
 import dev.kvorum.operator.reconcile.ConditionMetadata;
 import dev.kvorum.operator.reconcile.ResourceProblems;
 import io.fabric8.kubernetes.api.model.Condition;
@@ -30,6 +31,8 @@ record KeyspaceState(
     Optional<KeyspaceInfo> keyspace) {
   static final String NAME_TAKEN = "NameTaken";
   private static final String CHANGING = "Changing";
+  private static final String RETIRED = "Retired";
+  private static final String STANDBY = "Standby";
 
   static KeyspaceState refused(String reason, String message) {
     return new KeyspaceState(false, false, reason, message, Optional.empty());
@@ -44,6 +47,26 @@ record KeyspaceState(
     return HasConditions.refusal(resource.getStatus()).isPresent()
         ? refused(ResourceProblems.RECONCILE_FAILED, why)
         : waiting(ResourceProblems.RECONCILE_FAILED, why);
+  }
+
+  /** The state of a keyspace that is handing its work to a standby, or has done so. */
+  static Optional<KeyspaceState> handedOver(KeyspaceInfo keyspace) {
+    if (KeyspacePhases.isRetired(keyspace)) {
+      String why =
+          "the keyspace is retired, so that a standby can serve in its place: the spec applies again when a standby of this cluster is promoted";
+      return Optional.of(new KeyspaceState(true, false, RETIRED, why, Optional.of(keyspace)));
+    }
+    String why = "the keyspace's writes pause for a switch to a standby";
+    return KeyspacePhases.isSwitching(keyspace)
+        ? Optional.of(new KeyspaceState(true, false, "Switching", why, Optional.of(keyspace)))
+        : Optional.empty();
+  }
+
+  static KeyspaceState reserved(KeyspaceInfo standby) {
+    return waiting(
+        STANDBY,
+        "standby %s is to get the keyspace's name: the spec applies when it is promoted"
+            .formatted(standby.id()));
   }
 
   static KeyspaceState of(AdminResponse<KeyspaceInfo> response) {
@@ -74,6 +97,11 @@ record KeyspaceState(
     return Optional.of(success.value()).filter(shown -> !shown.engine().isEmpty());
   }
 
+  /** Whether the state may stay for days, so that the operator looks at it less often. */
+  boolean isLasting() {
+    return isReady || !isAccepted || reason.equals(RETIRED) || reason.equals(STANDBY);
+  }
+
   /** A refusal, or the start of a reshard, doesn't show the keyspace: the read before it does. */
   KeyspaceState orAsIn(AdminResponse<KeyspaceInfo> read) {
     return keyspace.isEmpty() && read.isSuccess()
@@ -100,6 +128,7 @@ record KeyspaceState(
                 shown.historyKeeps(),
                 shown.quotaBytes(),
                 shown.logWrites(),
+                shown.readOnly(),
                 shown.mode().orElse(null),
                 shown.engine(),
                 shown.replicationFactor()));

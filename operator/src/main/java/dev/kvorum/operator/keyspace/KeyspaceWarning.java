@@ -32,6 +32,9 @@ record KeyspaceWarning(String reason, String message) {
     if (spec.logWrites() == null && inForce.logWrites()) {
       warnings.add(notInSpec("logWrites", "true", "false"));
     }
+    if (spec.readOnly() == null && inForce.readOnly()) {
+      warnings.add(notInSpec("readOnly", "true", "false"));
+    }
     if (spec.quota() != null && spec.quota().endsWith("m")) {
       warnings.add(
           new KeyspaceWarning(

@@ -1,5 +1,6 @@
 package dev.kvorum.operator.model;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -66,13 +67,24 @@ public final class FieldOrigins {
   private FieldOrigins() {}
 
   /**
-   * @param path of a field in an object of this kind, as the API server names it
+   * @param path of a field in the object, as the API server names it
    * @return empty if the operator sets that field by itself
    */
-  public static Optional<String> of(String kind, String path) {
+  public static Optional<String> of(HasMetadata object, String path) {
+    String kind = object.getKind();
     return ORIGINS.stream()
         .filter(origin -> origin.refused().matcher(kind + " " + path).find())
         .map(Origin::fields)
+        .map(
+            fields ->
+                isAdminService(object)
+                    ? fields.replace("spec.service.", "spec.admin.service.")
+                    : fields)
         .findFirst();
+  }
+
+  private static boolean isAdminService(HasMetadata object) {
+    String cluster = object.getMetadata().getLabels().getOrDefault(ObjectNames.CLUSTER_LABEL, "");
+    return object.getMetadata().getName().equals(ObjectNames.adminService(cluster));
   }
 }

@@ -5,6 +5,7 @@ import dev.kvorum.operator.api.KVCluster;
 import io.fabric8.kubernetes.api.model.EnvFromSource;
 import io.fabric8.kubernetes.api.model.EnvFromSourceBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
@@ -14,18 +15,52 @@ import java.util.List;
 
 /** The variables and volumes by which a {@link JobPod} reaches the nodes and the backups. */
 final class JobConnections {
+  private static final String SOURCE_PREFIX = "KVORUM_SOURCE_";
 
   private final List<EnvFromSource> secrets = new ArrayList<>();
   private final List<EnvVar> environment = new ArrayList<>();
   private final List<Volume> volumes = new ArrayList<>();
   private final List<VolumeMount> mounts = new ArrayList<>();
 
+  /** Begins the names of the variables for a cluster. */
+  private final String variablePrefix;
+
+  /** Begins the names of the volumes for a cluster. */
+  private final String volumePrefix;
+
   JobConnections(JobPod pod) {
+    this("KVORUM_", "");
     mount("tmp", "/tmp", new VolumeBuilder().withNewEmptyDir().endEmptyDir());
     if (!pod.user().isEmpty()) {
       connectToNodes(pod.cluster(), pod.user());
     }
     connectToBackups(pod.location(), pod.purpose());
+  }
+
+  private JobConnections(String variablePrefix, String volumePrefix) {
+    this.variablePrefix = variablePrefix;
+    this.volumePrefix = volumePrefix;
+  }
+
+  /** By which a copier reaches its source in the same namespace. */
+  static JobConnections toSource(KVCluster source, String user) {
+    var connections = new JobConnections(SOURCE_PREFIX, "source-");
+    connections.connectToNodes(source, user);
+    return connections;
+  }
+
+  /** By which a copier reaches a source elsewhere. The Secret has the keys of a KVUser's. */
+  static JobConnections toSource(String secret) {
+    var connections = new JobConnections(SOURCE_PREFIX, "source-");
+    connections.useCredentials(secret);
+    return connections;
+  }
+
+  static String adminUrl(KVCluster cluster) {
+    String host = ObjectNames.tlsName(cluster);
+    return NodeSecurity.usesTls(cluster.getSpec())
+        ? "https://" + host + ":" + ObjectNames.ADMIN_TLS_PORT
+        : "http://" + host + ":" + ObjectNames.ADMIN_PORT;
   }
 
   List<EnvFromSource> secrets() {
@@ -46,29 +81,42 @@ final class JobConnections {
 
   private void connectToNodes(KVCluster cluster, String user) {
     String name = cluster.getMetadata().getName();
-    String host = ObjectNames.tlsName(cluster);
+    set(variablePrefix + "ADMIN", adminUrl(cluster));
     if (NodeSecurity.usesTls(cluster.getSpec())) {
-      set("KVORUM_ADMIN", "https://" + host + ":" + ObjectNames.ADMIN_TLS_PORT);
-      set("KVORUM_CA", "/trust/" + ObjectNames.CA_KEY);
+      String trust = volumePrefix + "trust";
+      set(variablePrefix + "CA", "/" + trust + "/" + ObjectNames.CA_KEY);
       mount(
-          "trust",
-          "/trust",
+          trust,
+          "/" + trust,
           new VolumeBuilder().withNewConfigMap().withName(ObjectNames.trust(name)).endConfigMap());
-    } else {
-      set("KVORUM_ADMIN", "http://" + host + ":" + ObjectNames.ADMIN_PORT);
     }
     if (JobPod.needsUser(cluster)) {
-      set("KVORUM_TOKEN_FILE", "/user/token");
-      mount(
-          "user",
-          "/user",
-          new VolumeBuilder()
-              .withNewSecret()
-              .withSecretName(ObjectNames.userSecret(name, user))
-              .endSecret());
+      mountToken(ObjectNames.userSecret(name, user));
     }
     // Some network plugins admit a new pod only after some seconds.
-    set("KVORUM_CONNECT_WAIT", "30s");
+    set(variablePrefix + "CONNECT_WAIT", "30s");
+  }
+
+  private void useCredentials(String secret) {
+    set(variablePrefix + "CA", mountToken(secret) + "/" + ObjectNames.CA_KEY);
+    environment.add(
+        new EnvVarBuilder()
+            .withName(variablePrefix + "TLS_NAME")
+            .withNewValueFrom()
+            .withNewSecretKeyRef("KVORUM_TLS_NAME", secret, true)
+            .endValueFrom()
+            .build());
+  }
+
+  /** Returns the folder with the Secret's keys. */
+  private String mountToken(String secret) {
+    String volume = volumePrefix + "user";
+    set(variablePrefix + "TOKEN_FILE", "/" + volume + "/token");
+    mount(
+        volume,
+        "/" + volume,
+        new VolumeBuilder().withNewSecret().withSecretName(secret).endSecret());
+    return "/" + volume;
   }
 
   private void connectToBackups(BackupLocation location, JobPod.Purpose purpose) {

@@ -18,6 +18,8 @@ import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
 import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.api.model.TolerationBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicy;
+import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicyBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +27,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The pod of a Job that runs {@code kv backup} against a cluster.
+ * The pod of a Job that runs {@code kv backup} or {@code kv standby} against a cluster.
  *
  * @param user the user whose token the pod gets if {@link #needsUser}; empty for a pod that reads
  *     only the backups
@@ -48,7 +50,8 @@ public record JobPod(KVCluster cluster, Purpose purpose, BackupLocation location
   public enum Purpose {
     BACKUP("backup"),
     INCREMENT("increment"),
-    RESTORE("restore");
+    RESTORE("restore"),
+    STANDBY("standby");
 
     private final String word;
 
@@ -58,7 +61,7 @@ public record JobPod(KVCluster cluster, Purpose purpose, BackupLocation location
 
     /** The author of a KVRestore can name any claim of the namespace, and must not change it. */
     boolean writesBackups() {
-      return this != RESTORE;
+      return this == BACKUP || this == INCREMENT;
     }
 
     /** Whether a cluster with this spec may have such Jobs. */
@@ -66,7 +69,7 @@ public record JobPod(KVCluster cluster, Purpose purpose, BackupLocation location
       return switch (this) {
         case BACKUP -> spec.backup() != null;
         case INCREMENT -> spec.backup() != null && spec.backup().incrementSchedule() != null;
-        case RESTORE -> true;
+        case RESTORE, STANDBY -> true;
       };
     }
 
@@ -86,6 +89,28 @@ public record JobPod(KVCluster cluster, Purpose purpose, BackupLocation location
     metadata.getLabels().remove(ObjectNames.CLUSTER_LABEL);
     metadata.getLabels().putAll(purpose.labels(cluster.getMetadata().getName()));
     return metadata;
+  }
+
+  /**
+   * Evictions don't count as attempts of a Job.
+   *
+   * @param finalExitCodes end the Job, because another attempt would end the same way
+   */
+  public static PodFailurePolicy failurePolicy(List<Integer> finalExitCodes) {
+    return new PodFailurePolicyBuilder()
+        .addNewRule()
+        .withAction("Ignore")
+        .addNewOnPodCondition("True", "DisruptionTarget")
+        .endRule()
+        .addNewRule()
+        .withAction("FailJob")
+        .withNewOnExitCodes()
+        .withContainerName(CONTAINER)
+        .withOperator("In")
+        .withValues(finalExitCodes)
+        .endOnExitCodes()
+        .endRule()
+        .build();
   }
 
   public static boolean needsUser(KVCluster cluster) {

@@ -54,6 +54,7 @@ public final class NetworkPolicies {
         .withNewPort(ObjectNames.CLIENT_PORT)
         .endPort()
         .addAllToPorts(tlsPort(cluster, ObjectNames.CLIENT_TLS_PORT))
+        .addAllToPorts(publishedAdminPort(cluster))
         .endIngress()
         .addNewIngress()
         .addNewFrom()
@@ -72,6 +73,11 @@ public final class NetworkPolicies {
         .addNewIngress()
         .withFrom(administrators(cluster, operatorNamespace))
         .addAllToFrom(jobs(cluster))
+        .addNewFrom()
+        .withNewPodSelector()
+        .addToMatchLabels(ObjectNames.SOURCE_LABEL, name)
+        .endPodSelector()
+        .endFrom()
         .addNewPort()
         .withNewPort(ObjectNames.ADMIN_PORT)
         .endPort()
@@ -79,6 +85,13 @@ public final class NetworkPolicies {
         .endIngress()
         .endSpec()
         .build();
+  }
+
+  /** The clients of {@code admin.service} have addresses that no selector of pods matches. */
+  private static List<NetworkPolicyPort> publishedAdminPort(KVCluster cluster) {
+    return SupportingObjects.admin(cluster).isPresent()
+        ? tlsPort(cluster, ObjectNames.ADMIN_TLS_PORT)
+        : List.of();
   }
 
   private static List<NetworkPolicyPort> tlsPort(KVCluster cluster, int port) {

@@ -16,6 +16,10 @@ public final class ObjectNames {
   public static final String OPERATOR = "kvorum-operator";
 
   public static final String CLUSTER_LABEL = "kvorum.dev/cluster";
+
+  /** On the copier of a standby: the cluster of the same namespace that it reads from. */
+  public static final String SOURCE_LABEL = "kvorum.dev/source-cluster";
+
   public static final String TEMPLATE_LABEL = "kvorum.dev/template";
 
   /** The journal at the bootstrap record: the replicas of the StatefulSet. */
@@ -69,6 +73,10 @@ public final class ObjectNames {
 
   public static String peers(String cluster) {
     return cluster + "-peers";
+  }
+
+  public static String adminService(String cluster) {
+    return cluster + "-admin";
   }
 
   public static String record(String cluster) {

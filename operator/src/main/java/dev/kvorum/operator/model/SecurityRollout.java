@@ -45,15 +45,22 @@ public record SecurityRollout(
     return pinned.orElseGet(this::nextStage);
   }
 
-  /** The settings for Services and policies, which serve old and new pods alike. */
+  /**
+   * The settings for Services and policies, which serve old and new pods alike. Access counts as
+   * enforced only if all pods enforce it.
+   */
   public NodeSecurity forServices() {
     NodeSecurity next = next();
     List<NodeSecurity> all = Stream.concat(Stream.of(next), present.stream()).toList();
-    return all.stream()
-        .filter(each -> each.clients() == Tls.Clients.REQUIRED)
-        .findFirst()
-        .or(() -> all.stream().filter(each -> each.secret().isPresent()).findFirst())
-        .orElse(next);
+    NodeSecurity ports =
+        all.stream()
+            .filter(each -> each.clients() == Tls.Clients.REQUIRED)
+            .findFirst()
+            .or(() -> all.stream().filter(each -> each.secret().isPresent()).findFirst())
+            .orElse(next);
+    Access.Mode access =
+        all.stream().map(NodeSecurity::access).min(Comparator.naturalOrder()).orElseThrow();
+    return new NodeSecurity(ports.nodes(), ports.clients(), access, ports.secret());
   }
 
   /**

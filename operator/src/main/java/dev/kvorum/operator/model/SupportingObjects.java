@@ -1,5 +1,7 @@
 package dev.kvorum.operator.model;
 
+import dev.kvorum.operator.api.Access;
+import dev.kvorum.operator.api.AdminAccess;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.ServiceAccess;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -11,8 +13,10 @@ import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.ServicePortBuilder;
 import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
 import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * The objects besides a cluster's StatefulSet and {@link NetworkPolicies}, in order of creation.
@@ -81,21 +85,38 @@ public final class SupportingObjects {
 
   /** The clients' Service; pods can run without it. */
   public static Service clients(KVCluster cluster) {
-    String name = cluster.getMetadata().getName();
     ServiceAccess access =
         Objects.requireNonNullElse(cluster.getSpec().service(), ServiceAccess.DEFAULT);
+    List<ServicePort> ports = new ArrayList<>();
+    ports.add(
+        new ServicePortBuilder()
+            .withName("client")
+            .withPort(ObjectNames.CLIENT_PORT)
+            .withNewTargetPort("client")
+            .build());
+    ports.addAll(tlsPort(cluster, ObjectNames.HTTPS, ObjectNames.CLIENT_TLS_PORT));
+    return service(cluster, cluster.getMetadata().getName(), access, ports);
+  }
+
+  /** The Service of the TLS admin port. It exists only while all nodes enforce access. */
+  public static Optional<Service> admin(KVCluster cluster) {
+    String name = ObjectNames.adminService(cluster.getMetadata().getName());
+    List<ServicePort> ports = tlsPort(cluster, ObjectNames.ADMIN_HTTPS, ObjectNames.ADMIN_TLS_PORT);
+    return Optional.ofNullable(cluster.getSpec().admin())
+        .map(AdminAccess::service)
+        .filter(_ -> NodeSecurity.access(cluster.getSpec()) == Access.Mode.ENFORCED)
+        .map(access -> service(cluster, name, access, ports));
+  }
+
+  private static Service service(
+      KVCluster cluster, String name, ServiceAccess access, List<ServicePort> ports) {
     return new ServiceBuilder()
         .withMetadata(ObjectNames.owned(cluster, name, access.labels(), access.annotations()))
         .withNewSpec()
         .withType(access.type() == null ? null : access.type().text())
         .withLoadBalancerSourceRanges(access.loadBalancerSourceRanges())
-        .withSelector(ObjectNames.selector(name))
-        .addNewPort()
-        .withName("client")
-        .withPort(ObjectNames.CLIENT_PORT)
-        .withNewTargetPort("client")
-        .endPort()
-        .addAllToPorts(tlsPort(cluster, ObjectNames.HTTPS, ObjectNames.CLIENT_TLS_PORT))
+        .withSelector(ObjectNames.selector(cluster.getMetadata().getName()))
+        .withPorts(ports)
         .endSpec()
         .build();
   }

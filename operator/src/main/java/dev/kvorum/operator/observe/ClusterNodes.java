@@ -1,6 +1,7 @@
 package dev.kvorum.operator.observe;
 
 import dev.kvorum.client.admin.AdminRequest;
+import dev.kvorum.client.admin.AdminRoute;
 import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.tls.CertificateProblem;
@@ -26,6 +27,15 @@ public final class ClusterNodes {
   /** Throws {@link IOException} if no node answers, or the cluster is below the floor. */
   public <A> AdminResponse<A> ask(KVCluster cluster, AdminRequest<A> request) throws IOException {
     return ask(cluster, pods(cluster), request);
+  }
+
+  /** Throws {@link IOException} also if the node's answer is no success. */
+  public <A> A read(KVCluster cluster, AdminRoute<Void, A> route) throws IOException {
+    AdminResponse<A> response = ask(cluster, route.of());
+    if (!response.isSuccess()) {
+      throw new IOException(response.why());
+    }
+    return response.value();
   }
 
   /** For several requests, with the result of {@link #pods}. */

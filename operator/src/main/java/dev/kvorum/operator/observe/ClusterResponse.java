@@ -55,7 +55,8 @@ public final class ClusterResponse {
         info.permit().map(ClusterInfo.Permit::node),
         info.operations().stream().map(operation -> operation(operation, pods)).toList(),
         info.operations().stream().anyMatch(OperationInfo::isReshard),
-        info.waiting().stream().map(OperationInfo.Waiting::why).toList());
+        info.waiting().stream().map(OperationInfo.Waiting::why).toList(),
+        keyspace.filter(KeyspacePhases::isRetired).isPresent());
   }
 
   /** How many shards the keyspace has now. */

@@ -269,6 +269,7 @@ public record ObservedState(
    * @param running descriptions of the operations that run
    * @param resharding whether one of them changes the number of shards
    * @param waiting the cluster's own reasons to wait
+   * @param isDefaultRetired whether a standby is to serve in place of the keyspace {@code default}
    */
   public record Cluster(
       List<Member> members,
@@ -281,7 +282,8 @@ public record ObservedState(
       Optional<String> permit,
       List<String> running,
       boolean resharding,
-      List<String> waiting) {
+      List<String> waiting,
+      boolean isDefaultRetired) {
 
     public Cluster {
       members = List.copyOf(members);

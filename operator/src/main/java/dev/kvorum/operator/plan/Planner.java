@@ -69,7 +69,15 @@ public final class Planner {
             () ->
                 new Step.Idle(
                     "the cluster matches its spec"
+                        + retiredDefault(cluster)
                         + VolumeGrowth.unexplainedShortfalls(clusterHealth)));
+  }
+
+  /** The nodes refuse each change of a retired keyspace. */
+  private static String retiredDefault(ObservedState.Cluster cluster) {
+    return cluster.isDefaultRetired()
+        ? "; the keyspace default is retired, so shards and replicationFactor apply only when a standby has replaced it"
+        : "";
   }
 
   /** Whether the spec differs from the cluster in a field that can't be changed. */

@@ -13,7 +13,7 @@ final class Replication {
   static Optional<Step> next(ClusterHealth clusterHealth) {
     int wanted = clusterHealth.desiredState().replicationFactor();
     int current = clusterHealth.cluster().replicationFactor();
-    if (wanted == current) {
+    if (wanted == current || clusterHealth.cluster().isDefaultRetired()) {
       return pending(clusterHealth.cluster()).map(wait -> wait);
     }
     if (RollingRestart.isPossible(clusterHealth)

@@ -9,7 +9,8 @@ final class Resharding {
 
   static Optional<Step> next(ClusterHealth clusterHealth) {
     int wanted = clusterHealth.desiredState().shards();
-    if (clusterHealth.cluster().shardsWanted() == wanted) {
+    if (clusterHealth.cluster().shardsWanted() == wanted
+        || clusterHealth.cluster().isDefaultRetired()) {
       return Optional.empty();
     }
     Step reshard =

@@ -4,6 +4,7 @@ import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.model.ClusterIngress;
 import dev.kvorum.operator.model.DisruptionBudget;
 import dev.kvorum.operator.model.NetworkPolicies;
+import dev.kvorum.operator.model.ObjectNames;
 import dev.kvorum.operator.model.SupportingObjects;
 import dev.kvorum.operator.observe.Observation;
 import dev.kvorum.operator.plan.Evictions;
@@ -49,6 +50,7 @@ final class OptionalObjects {
             () -> serverSideApply.applyUnlessRecent(cluster, SupportingObjects.clients(cluster)))
         .ifPresent(undone::add);
     attempt("NetworkPolicy", () -> networkPolicy(cluster)).ifPresent(undone::add);
+    attempt("The Service of admin.service", () -> adminService(cluster)).ifPresent(undone::add);
     attempt("Ingress", () -> ingress(cluster)).ifPresent(undone::add);
     attempt("PodMonitor", () -> optionalKinds.monitor(cluster)).ifPresent(undone::add);
     attempt("HTTPRoute", () -> optionalKinds.route(cluster)).ifPresent(undone::add);
@@ -98,6 +100,17 @@ final class OptionalObjects {
               Reason.APPLY_FAILED,
               kind + " couldn't be applied, and is tried again: " + ApiErrors.message(e)));
     }
+  }
+
+  private Optional<Step.Refuse> adminService(KVCluster cluster) {
+    var metadata = cluster.getMetadata();
+    return serverSideApply.applyOrDelete(
+        cluster,
+        SupportingObjects.admin(cluster),
+        client
+            .services()
+            .inNamespace(metadata.getNamespace())
+            .withName(ObjectNames.adminService(metadata.getName())));
   }
 
   private Optional<Step.Refuse> ingress(KVCluster cluster) {

@@ -21,7 +21,10 @@ public final class ResourceProblems {
   /** The reason for a spec with a value that the operator can't read. */
   public static final String INVALID_SPEC = "InvalidSpec";
 
-  /** The reason for a keyspace, user or restore whose reconciliation ended with an exception. */
+  /**
+   * The reason for a keyspace, user, restore or standby whose reconciliation ended with an
+   * exception.
+   */
   public static final String RECONCILE_FAILED = "ReconcileFailed";
 
   static final Duration AFTER_FAILURE = Duration.ofSeconds(5);

@@ -72,7 +72,7 @@ final class ServerSideApply implements Applier {
   private static String origins(HasMetadata object, KubernetesClientException refusal) {
     List<String> fields =
         ApiErrors.refusedFields(refusal)
-            .flatMap(path -> FieldOrigins.of(object.getKind(), path).stream())
+            .flatMap(path -> FieldOrigins.of(object, path).stream())
             .distinct()
             .toList();
     return fields.isEmpty() ? "" : " because of " + String.join(" and ", fields);

@@ -4,15 +4,12 @@ import dev.kvorum.client.admin.ClusterInfo;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.operator.api.BackupLocation;
 import dev.kvorum.operator.api.BackupSpec;
-import dev.kvorum.operator.api.HasConditions;
 import dev.kvorum.operator.api.KVCluster;
-import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVRestore;
 import dev.kvorum.operator.api.KVRestoreStatus;
-import dev.kvorum.operator.api.KVUser;
+import dev.kvorum.operator.backup.JobNeeds;
 import dev.kvorum.operator.backup.LocationCheck;
 import dev.kvorum.operator.model.JobPod;
-import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.util.List;
@@ -81,44 +78,17 @@ final class RestoreStart {
    * it would get that of the backup, and a KVKeyspace with another would be refused for good.
    */
   private Optional<RestoreState> awaitKeyspaces(KVCluster cluster, List<KeyspaceInfo> there) {
-    List<String> created =
-        there.stream()
-            .filter(each -> !each.phase().equals("creating"))
-            .map(KeyspaceInfo::name)
-            .toList();
-    return client
-        .resources(KVKeyspace.class)
-        .inNamespace(cluster.getMetadata().getNamespace())
-        .list()
-        .getItems()
-        .stream()
-        .filter(each -> each.getSpec().cluster().equals(cluster.getMetadata().getName()))
-        .filter(each -> !created.contains(each.keyspace()))
-        .filter(
-            each ->
-                !each.isMarkedForDeletion() && HasConditions.refusal(each.getStatus()).isEmpty())
-        .findFirst()
-        .map(
-            each ->
-                RestoreState.waiting(
-                    "KeyspaceNotReady",
-                    "KVKeyspace %s has no keyspace yet".formatted(each.getMetadata().getName())));
+    return new JobNeeds(client)
+        .missingKeyspace(cluster, there, _ -> true)
+        .map(why -> RestoreState.waiting("KeyspaceNotReady", why));
   }
 
   private Optional<RestoreState> awaitUser(RestoreJob job) {
     if (!JobPod.needsUser(job.cluster())) {
       return Optional.empty();
     }
-    var resource = client.resource(job.user());
-    KVUser user = Optional.ofNullable(resource.get()).orElseGet(resource::create);
-    Optional<Condition> ready = HasConditions.find(user.getStatus(), "Ready");
-    if (ready.filter(each -> each.getStatus().equals("True")).isPresent()) {
-      return Optional.empty();
-    }
-    String why = ready.map(each -> ": " + each.getMessage()).orElse("");
-    return Optional.of(
-        RestoreState.waiting(
-            "UserNotReady",
-            "KVUser %s is not ready%s".formatted(user.getMetadata().getName(), why)));
+    return new JobNeeds(client)
+        .unreadyUser(job.user())
+        .map(why -> RestoreState.waiting("UserNotReady", why));
   }
 }

@@ -9,7 +9,6 @@ import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVRestore;
 import dev.kvorum.operator.api.KVRestoreSpec.KeyspaceId;
 import dev.kvorum.operator.api.KVRestoreSpec.Replacement;
-import dev.kvorum.operator.observe.AdminResponse;
 import dev.kvorum.operator.observe.ClusterNodes;
 import java.io.IOException;
 import java.util.List;
@@ -49,10 +48,6 @@ record TargetCluster(KVCluster resource, ClusterNodes nodes) {
   }
 
   private <A> A get(AdminRoute<Void, A> route) throws IOException {
-    AdminResponse<A> response = nodes.ask(resource, route.of());
-    if (!response.isSuccess()) {
-      throw new IOException(response.why());
-    }
-    return response.value();
+    return nodes.read(resource, route);
   }
 }

@@ -37,6 +37,7 @@ class CrdTest {
     check("keyspace-crd.yaml", crd(KVKeyspace.class, KVKeyspaceSpec.class, KVKeyspaceStatus.class));
     check("user-crd.yaml", crd(KVUser.class, KVUserSpec.class, KVUserStatus.class));
     check("restore-crd.yaml", crd(KVRestore.class, KVRestoreSpec.class, KVRestoreStatus.class));
+    check("standby-crd.yaml", crd(KVStandby.class, KVStandbySpec.class, KVStandbyStatus.class));
   }
 
   private static void check(String file, CustomResourceDefinition crd) throws IOException {
@@ -105,7 +106,7 @@ class CrdTest {
 
   /** Helm 4 and Flux use kstatus, which takes a resource without a status for finished. */
   @ParameterizedTest
-  @ValueSource(strings = {"crd", "keyspace-crd", "user-crd", "restore-crd"})
+  @ValueSource(strings = {"crd", "keyspace-crd", "user-crd", "restore-crd", "standby-crd"})
   void aNewResourceHasAStatusOfAnotherGeneration(String file) throws IOException {
     JsonNode status =
         Serialization.yamlMapper()
@@ -144,7 +145,7 @@ class CrdTest {
       orderColumns((ObjectNode) version, type);
       ObjectNode unobserved = ((ObjectNode) schema.at("/properties/status")).putObject("default");
       unobserved.put("observedGeneration", -1);
-      if (type == KVRestore.class) {
+      if (type == KVRestore.class || type == KVStandby.class) {
         unobserved.put("phase", "Waiting");
       }
       unobserved.putArray("conditions");

@@ -19,10 +19,16 @@ class LenientReaderTest {
   private static final KubernetesSerialization JSON = new KubernetesSerialization();
   private static final Map<String, Class<? extends KvorumResource<?, ?>>> KINDS =
       Map.of(
-          "KVCluster", KVCluster.class,
-          "KVKeyspace", KVKeyspace.class,
-          "KVRestore", KVRestore.class,
-          "KVUser", KVUser.class);
+          "KVCluster",
+          KVCluster.class,
+          "KVKeyspace",
+          KVKeyspace.class,
+          "KVRestore",
+          KVRestore.class,
+          "KVStandby",
+          KVStandby.class,
+          "KVUser",
+          KVUser.class);
 
   /** Also the values that every CRD so far refuses: that of a later version may allow them. */
   @Test

@@ -23,7 +23,12 @@ class ResourceReferenceTest {
   private static final Path PAGE = Path.of("../docs/reference/resources.md");
 
   private static final List<String> CRDS =
-      List.of("00-crd.yaml", "00-keyspace-crd.yaml", "00-user-crd.yaml", "00-restore-crd.yaml");
+      List.of(
+          "00-crd.yaml",
+          "00-keyspace-crd.yaml",
+          "00-user-crd.yaml",
+          "00-restore-crd.yaml",
+          "00-standby-crd.yaml");
 
   private static final String INTRODUCTION =
       """
@@ -31,9 +36,9 @@ class ResourceReferenceTest {
 
       <!-- ResourceReferenceTest generates this page from the CRDs. Don't edit it. -->
 
-      The fields of [KVCluster](#kvcluster), [KVKeyspace](#kvkeyspace), [KVUser](#kvuser) and [KVRestore](#kvrestore), as
-      `kubectl explain` shows them. A required field is needed only if its parent is given. [Conditions](conditions.md) explains the
-      reasons in a status.
+      The fields of [KVCluster](#kvcluster), [KVKeyspace](#kvkeyspace), [KVUser](#kvuser), [KVRestore](#kvrestore) and
+      [KVStandby](#kvstandby), as `kubectl explain` shows them. A required field is needed only if its parent is given.
+      [Conditions](conditions.md) explains the reasons in a status.
 
       The API server refuses a value that the operator can't use, and names its field. Whole numbers go up to 2147483647, except for the
       ids in `pod.securityContext` and `tolerationSeconds`. A quantity has Kubernetes' format, as `500m`, `512Mi` or `2G`, and is not

@@ -26,6 +26,7 @@ class ChartTest {
           "manifests/00-crd.yaml",
           "manifests/00-keyspace-crd.yaml",
           "manifests/00-restore-crd.yaml",
+          "manifests/00-standby-crd.yaml",
           "manifests/00-user-crd.yaml",
           "manifests/10-operator.yaml",
           "manifests/20-cluster.yaml",
@@ -186,7 +187,7 @@ class ChartTest {
             .filter(object -> kind(object).equals("CustomResourceDefinition"))
             .map(crd -> annotation(crd, "helm.sh/resource-policy"))
             .toList();
-    assertEquals(List.of("keep", "keep", "keep", "keep"), policies);
+    assertEquals(List.of("keep", "keep", "keep", "keep", "keep"), policies);
   }
 
   @Test

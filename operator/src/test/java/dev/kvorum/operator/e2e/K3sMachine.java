@@ -49,7 +49,13 @@ final class K3sMachine implements AutoCloseable {
     String manifests = copy(Path.of("../manifests"));
     String rbac = copy(Path.of("../rbac"));
     for (String name :
-        List.of("00-crd", "00-keyspace-crd", "00-restore-crd", "00-user-crd", "01-namespace")) {
+        List.of(
+            "00-crd",
+            "00-keyspace-crd",
+            "00-restore-crd",
+            "00-standby-crd",
+            "00-user-crd",
+            "01-namespace")) {
       run("kubectl", "apply", "-f", manifests + "/" + name + ".yaml");
     }
     run("kubectl", "apply", "-f", rbac, "-l", "app.kubernetes.io/name=kvorum-operator");

@@ -210,6 +210,55 @@ class KeyspaceReconcilerTest {
     assertEquals("ReplicationFactorIgnored", status.at("/conditions/2/reason").asText());
   }
 
+  @Test
+  void readOnlyFollowsTheSpecAndStaysWithoutIt() throws Exception {
+    assertTrue(cluster.apply("orders", "readOnly: true").at("/settings/readOnly").asBoolean());
+
+    JsonNode status = cluster.apply("orders", "history: 1h");
+    assertTrue(cluster.ask("GET", ORDERS, "").path("readOnly").asBoolean());
+    assertEquals("SettingNotInSpec", status.at("/conditions/2/reason").asText());
+
+    cluster.apply("orders", "readOnly: false");
+    assertFalse(cluster.ask("GET", ORDERS, "").path("readOnly").asBoolean());
+  }
+
+  /** The request could arrive in the pause of a switch, which readOnly: false would end. */
+  @Test
+  void anotherChangeDoesNotRepeatReadOnly() throws Exception {
+    cluster.apply("orders", "readOnly: false, history: 1h");
+
+    JsonNode sent = cluster.ask("GET", ORDERS, "");
+    assertEquals("1h", sent.path("history").asText());
+    assertFalse(sent.has("readOnly"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"switching, Switching, false", "retired, Retired, true"})
+  void keyspaceThatHandsOverIsNeitherChangedNorDropped(String phase, String reason, boolean goes)
+      throws Exception {
+    cluster.apply("orders", DELETE);
+    cluster.setPhase("orders", phase);
+    List<String> before = cluster.changes();
+
+    JsonNode status = cluster.apply("orders", "history: 1h, " + DELETE);
+
+    assertEquals("True", status.at("/conditions/0/status").asText());
+    assertEquals("False", status.at("/conditions/1/status").asText());
+    assertEquals(reason, status.at("/conditions/1/reason").asText());
+    assertEquals(goes, cluster.delete("orders"));
+    assertEquals(before, cluster.changes());
+  }
+
+  @Test
+  void nameOfAStandbyIsNotTaken() throws Exception {
+    cluster.ask("PUT", "/admin/keyspaces/carts+2", "{}");
+    cluster.setPhase("carts+2", "standby");
+
+    assertEquals("Standby", cluster.apply("carts", "").at("/conditions/1/reason").asText());
+    assertFalse(cluster.has("/admin/keyspaces/carts"));
+    assertEquals("Active", cluster.apply("cart", "").at("/conditions/1/reason").asText());
+  }
+
   private void assertDeletionKeeps(String resource) throws Exception {
     assertTrue(cluster.delete(resource));
     assertTrue(cluster.has(ORDERS), "the keyspace was dropped");

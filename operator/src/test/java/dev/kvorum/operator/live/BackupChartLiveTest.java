@@ -63,7 +63,7 @@ class BackupChartLiveTest {
   @AfterEach
   void restore(K3s.Server server) throws Exception {
     helm("uninstall", "kvorum");
-    for (String crd : List.of("crd", "keyspace-crd", "restore-crd", "user-crd")) {
+    for (String crd : List.of("crd", "keyspace-crd", "restore-crd", "standby-crd", "user-crd")) {
       String yaml = Files.readString(Path.of("../manifests/00-" + crd + ".yaml"));
       server.client().resourceList(yaml).forceConflicts().serverSideApply();
     }

@@ -61,6 +61,7 @@ final class FakeNodes {
   private final FakeKeyspaces keyspaces = new FakeKeyspaces();
   private final FakeTopology topology = new FakeTopology();
   private final FakeRestores restores = new FakeRestores();
+  private final FakeStandbys standbys = new FakeStandbys();
   private final FakeUsers users = new FakeUsers();
   private Optional<JsonNode> formed = Optional.empty();
   private int shardsWanted;
@@ -117,6 +118,10 @@ final class FakeNodes {
     return restores;
   }
 
+  FakeStandbys standbys() {
+    return standbys;
+  }
+
   FakeKeyspaces keyspaces() {
     return keyspaces;
   }
@@ -141,6 +146,8 @@ final class FakeNodes {
           new Answer(200, "{\"level\":%d}".formatted(OperatorVersion.OLDEST_LEVEL));
       case "GET overview" -> new Answer(200, "{\"answeredBy\":\"1\",\"warnings\":[]}");
       case "GET restores" -> restores.answer();
+      case "GET standbys" -> standbys.list();
+      case "POST standbys" -> standbys.change(words[2], words[3]);
       case "GET operations" -> new Answer(200, "{\"running\":[],\"ended\":[]}");
       case "PUT topology" -> topology.put(body);
       case "POST nodes" -> change(members.get(words[2]), words[3]);

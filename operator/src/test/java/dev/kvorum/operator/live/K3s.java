@@ -52,6 +52,7 @@ final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResol
           "manifests/00-crd.yaml",
           "manifests/00-keyspace-crd.yaml",
           "manifests/00-restore-crd.yaml",
+          "manifests/00-standby-crd.yaml",
           "manifests/00-user-crd.yaml");
   private static final String NAMESPACE = "live-";
   private static final String NO_FINALIZERS = "{\"metadata\":{\"finalizers\":null}}";

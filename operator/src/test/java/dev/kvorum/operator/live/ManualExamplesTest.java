@@ -38,7 +38,7 @@ class ManualExamplesTest {
   @Test
   void fragmentsAreKnownByTheirFields() {
     assertTrue(only("yaml", "spec: {shards: 8, replicas: 5}").text().contains("KVCluster"));
-    assertTrue(only("yaml", "spec: {cluster: demo, into: a}").text().contains("KVRestore"));
+    assertTrue(only("yaml", "spec: {cluster: demo, prefix: a}").text().contains("KVRestore"));
     assertInstanceOf(Example.Chart.class, only("yaml", "operator: {replicas: 1}"));
   }
 

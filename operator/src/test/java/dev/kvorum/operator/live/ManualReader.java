@@ -15,7 +15,10 @@ final class ManualReader {
 
   /** These pages are about a cluster with TLS. The others get the open one, whose nodes answer. */
   private static final Set<String> WITH_TLS =
-      Set.of("docs/operate/certificates.md", "docs/operate/network.md");
+      Set.of(
+          "docs/operate/certificates.md",
+          "docs/operate/kubernetes-standby.md",
+          "docs/operate/network.md");
 
   /** Commands that install the operator, or change what all namespaces share. */
   private static final Pattern SHARED =

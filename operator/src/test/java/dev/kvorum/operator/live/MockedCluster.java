@@ -155,6 +155,20 @@ public final class MockedCluster<S, R extends CustomResource<?, S>> implements A
     return ask("GET", path, "").has("name");
   }
 
+  /** Gives a keyspace a phase past the operator. */
+  public void setPhase(String keyspace, String phase) {
+    nodes.keyspaces().set(keyspace, "phase", phase);
+  }
+
+  public FakeStandbys standbys() {
+    return nodes.standbys();
+  }
+
+  /** The requests with changes that the node has got, as METHOD path. */
+  public List<String> changes() {
+    return nodes.changes();
+  }
+
   /** Of the operator's last request to the node. */
   public String lastQuery() {
     return lastQuery;

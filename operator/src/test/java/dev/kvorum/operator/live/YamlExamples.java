@@ -23,7 +23,7 @@ final class YamlExamples {
   private static final String SPEC =
       "/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties";
   private static final List<JsonNode> CRDS =
-      Stream.of("crd", "keyspace-crd", "restore-crd", "user-crd")
+      Stream.of("crd", "keyspace-crd", "restore-crd", "standby-crd", "user-crd")
           .map(name -> file("manifests/00-" + name + ".yaml"))
           .toList();
 

@@ -95,6 +95,27 @@ class ModelTest {
         List.of("[home] kvorum-operator"), administrators(plain + "  admin: {namespaces: []}\n"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"Enforced, true", "Observe, false"})
+  void theTlsAdminPortIsPublishedOnlyWithEnforcedAccess(String mode, boolean isPublished) {
+    KVCluster cluster =
+        Samples.cluster(
+            "tls: {nodes: Required}, access: {mode: %s}, admin: {service: {type: LoadBalancer}}"
+                .formatted(mode));
+
+    assertEquals(
+        isPublished ? List.of(9443) : List.of(),
+        SupportingObjects.admin(cluster).stream()
+            .flatMap(service -> service.getSpec().getPorts().stream())
+            .map(port -> port.getPort())
+            .toList());
+    assertEquals(
+        isPublished ? List.of(8080, 8443, 9443) : List.of(8080, 8443),
+        NetworkPolicies.of(cluster, "home").getSpec().getIngress().getFirst().getPorts().stream()
+            .map(port -> port.getPort().getIntVal())
+            .toList());
+  }
+
   private static List<String> administrators(String yaml) {
     KVCluster cluster = Serialization.unmarshal(yaml, KVCluster.class);
     return NetworkPolicies.of(cluster, "home").getSpec().getIngress().getLast().getFrom().stream()

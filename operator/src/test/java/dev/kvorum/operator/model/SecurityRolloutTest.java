@@ -120,6 +120,13 @@ class SecurityRolloutTest {
     assertEquals(REQUIRED, of("tls: {nodes: Required, secretName: kv-tls}"));
   }
 
+  /** Otherwise the Service of the admin port would lead strangers to a pod that admits them. */
+  @Test
+  void servicesCountOnEnforcedAccessOnlyWhenAllPodsHaveIt() {
+    assertEquals(REQUIRED, rollout(ENFORCED, ENFORCED, List.of(ENFORCED, REQUIRED)).forServices());
+    assertEquals(ENFORCED, rollout(ENFORCED, ENFORCED, List.of(ENFORCED, ENFORCED)).forServices());
+  }
+
   private static SecurityRollout rollout(
       NodeSecurity wanted, NodeSecurity template, List<NodeSecurity> pods) {
     return new SecurityRollout(

@@ -153,7 +153,8 @@ final class OperatorSimulation {
             permit,
             running,
             shards != shardsWanted,
-            draining() > 0 && !isRoomElsewhere() ? List.of("too few nodes") : List.of()));
+            draining() > 0 && !isRoomElsewhere() ? List.of("too few nodes") : List.of(),
+            false));
   }
 
   private long quorumBase() {

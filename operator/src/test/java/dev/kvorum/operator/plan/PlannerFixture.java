@@ -32,6 +32,7 @@ final class PlannerFixture {
   final List<Member> members = new ArrayList<>();
   int shards = 4;
   int replicationFactor = 3;
+  boolean isDefaultRetired;
   int replicationPending;
   boolean coordinatorHeard = true;
   boolean whole = true;
@@ -195,7 +196,8 @@ final class PlannerFixture {
                     permit,
                     running,
                     resharding,
-                    waiting));
+                    waiting,
+                    isDefaultRetired));
     return new ObservedState(journal, set, volumes, pods, unmade, cluster, floor);
   }
 }

@@ -8,6 +8,7 @@ import static dev.kvorum.operator.plan.PlannerFixture.well;
 import static dev.kvorum.operator.plan.PlannerFixture.withFactor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,16 @@ class ReplicationTest {
         "shards that have yet to follow replicationFactor 3: 2; kv-1 lags", step.because());
     cluster.replicationPending = 0;
     assertInstanceOf(Step.Drain.class, cluster.next(desired(3)));
+  }
+
+  @Test
+  void aRetiredDefaultKeepsItsSizeAndHoldsUpNoRoll() {
+    PlannerFixture cluster = well(5);
+    cluster.isDefaultRetired = true;
+    cluster.shards = 2;
+    Step step = assertInstanceOf(Step.Idle.class, cluster.next(FIVE));
+    assertTrue(step.because().contains("default is retired"), step.because());
+    assertInstanceOf(Step.Restart.class, cluster.next(change(FIVE, "b", false, false, false)));
   }
 
   @Test

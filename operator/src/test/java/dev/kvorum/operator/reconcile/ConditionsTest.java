@@ -60,7 +60,8 @@ class ConditionsTest {
             Optional.empty(),
             List.of(),
             false,
-            List.of());
+            List.of(),
+            false);
     var seen =
         new ObservedState(
             pods.journal(),
@@ -235,7 +236,8 @@ class ConditionsTest {
             Optional.empty(),
             List.of(),
             false,
-            List.of());
+            List.of(),
+            false);
     return new ObservedState(
         Optional.empty(), OptionalInt.of(3), new TreeMap<>(), pods, Optional.of(cluster));
   }

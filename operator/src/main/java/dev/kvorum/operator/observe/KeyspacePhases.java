@@ -1,0 +1,23 @@
+package dev.kvorum.operator.observe;
+
+import dev.kvorum.client.admin.KeyspaceInfo;
+
+/** The phases that a keyspace has because of a standby. */
+public final class KeyspacePhases {
+  private KeyspacePhases() {}
+
+  /** Whether the keyspace is closed, so that a standby can serve in its place. */
+  public static boolean isRetired(KeyspaceInfo keyspace) {
+    return keyspace.phase().equals("retired");
+  }
+
+  /** Whether the keyspace's writes pause for a planned switch. */
+  public static boolean isSwitching(KeyspaceInfo keyspace) {
+    return keyspace.phase().equals("switching");
+  }
+
+  /** The standby 7 of the name {@code orders} is listed as {@code orders+7}. */
+  public static boolean isStandbyOf(String name, KeyspaceInfo keyspace) {
+    return keyspace.phase().equals("standby") && keyspace.name().startsWith(name + "+");
+  }
+}

@@ -19,7 +19,7 @@ END {
     }
   }
   if (!printed) print "Kubernetes has no Event of this cluster now."
-  if (left_out) print "Events of deleted users, keyspaces and restores, left out because they may be another cluster's: " left_out
+  if (left_out) print "Events of deleted users, keyspaces, restores and standbys, left out because they may be another cluster's: " left_out
 }
 
 function note_event(    field, object) {
@@ -29,7 +29,7 @@ function note_event(    field, object) {
   sub(/^event\|[^|]*\|[^|]*\|[^|]*\|/, "")
   lines[count] = $0
   if (object ~ /^kvcluster\//) clusters[object]
-  if (object == "kvrestore/" cluster "-initial" && is_own(object)) jobs[restore_job(field[4])] = cluster
+  if (object == "kvrestore/" cluster "-initial" && is_own(object)) jobs[job_by_uid("restore", field[4])] = cluster
 }
 
 # The fields are those of list_objects in report.sh.
@@ -43,16 +43,16 @@ function note_object(    field, kind, owner) {
   } else if (kind ~ /^kv/) {
     owner = field[4]
   } else {
-    owner = field[7] ~ /^kvorum(-backup|-increment|-restore)?$/ ? field[8] : field[6]
+    owner = field[7] ~ /^kvorum(-backup|-increment|-restore|-standby)?$/ ? field[8] : field[6]
   }
   owners[kind "/" field[2]] = owner
   if (kind == "job") jobs[field[2]] = owner
-  if (kind == "kvrestore") jobs[restore_job(field[3])] = owner
+  if (kind ~ /^kv(restore|standby)$/) jobs[job_by_uid(substr(kind, 3), field[3])] = owner
 }
 
-function restore_job(uid) {
+function job_by_uid(purpose, uid) {
   gsub(/-/, "", uid)
-  return "restore-" substr(uid, 1, 12)
+  return purpose "-" substr(uid, 1, 12)
 }
 
 function is_own(object,    kind, name) {
@@ -63,7 +63,7 @@ function is_own(object,    kind, name) {
   if (kind == "persistentvolumeclaim") return name ~ ("^data-" cluster "-[0-9]+$")
   if (kind == "job") return is_own_job(name)
   if (kind == "cronjob") return name == cron_job("-backup") || name == cron_job("-increment")
-  if (kind == "service") return name == cluster || name == cluster "-peers"
+  if (kind == "service") return name == cluster || name == cluster "-peers" || name == cluster "-admin"
   if (kind == "endpoints") return is_own("service/" name)
   if (kind == "kvuser") return name == cluster "-backup" || name in jobs && jobs[name] == cluster
   if (kind == "kvrestore") return name == cluster "-initial"
@@ -90,11 +90,12 @@ function cron_job(suffix,    name) {
   return name suffix
 }
 
-# A deleted KVUser, KVKeyspace or KVRestore has left nothing that names its cluster.
+# A deleted KVUser, KVKeyspace, KVRestore or KVStandby has left nothing that names its cluster.
 function is_untraceable(object,    name) {
   if (object in owners) return 0
   name = substr(object, index(object, "/") + 1)
   if (object ~ /^pod\//) name = job_of(name)
   if (name in jobs) return 0
-  return object ~ /^kv(user|keyspace|restore)\// || object ~ /^(job|pod)\// && name ~ /^restore-[0-9a-f]+$/ && length(name) == 20
+  if (object ~ /^kv(user|keyspace|restore|standby)\//) return 1
+  return object ~ /^(job|pod)\// && name ~ /^(restore|standby)-[0-9a-f]+$/ && length(name) == 20
 }

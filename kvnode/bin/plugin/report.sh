@@ -30,13 +30,14 @@ redacted_report() {
 }
 
 gather() {
-  local kind own="app.kubernetes.io/instance=$cluster,app.kubernetes.io/name in (kvorum,kvorum-backup,kvorum-increment,kvorum-restore)"
+  local kind own="app.kubernetes.io/instance=$cluster"
+  own+=",app.kubernetes.io/name in (kvorum,kvorum-backup,kvorum-increment,kvorum-restore,kvorum-standby)"
   echo "Kvorum cluster $cluster, $(date -u +%Y-%m-%dT%H:%M:%SZ)"
   section version
   section get nodes -o wide -L topology.kubernetes.io/zone
   section get kvclusters.kvorum.dev "$cluster" -o yaml
   : >"$work/objects"
-  for kind in kvkeyspaces kvusers kvrestores; do resources_of_cluster $kind.kvorum.dev; done
+  for kind in kvkeyspaces kvusers kvrestores kvstandbys; do resources_of_cluster $kind.kvorum.dev; done
   section get pods -l "$own" -o wide
   for kind in statefulsets pods services ingresses networkpolicies poddisruptionbudgets cronjobs jobs; do
     section get $kind -l "$own" -o yaml

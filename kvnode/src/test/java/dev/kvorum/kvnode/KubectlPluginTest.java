@@ -417,6 +417,7 @@ class KubectlPluginTest {
             "get kvclusters.kvorum.dev demo -o yaml",
             "get kvusers.kvorum.dev app -o yaml",
             "get kvrestores.kvorum.dev monday -o yaml",
+            "get kvstandbys.kvorum.dev moving -o yaml",
             "get persistentvolumeclaims -l kvorum.dev/cluster=demo -o yaml",
             "get persistentvolumeclaims old-store store -o yaml"),
         noted("calls").lines().filter(call -> call.matches("get (kv|persistent).* yaml")).toList());

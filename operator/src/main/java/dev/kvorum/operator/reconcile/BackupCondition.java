@@ -16,6 +16,8 @@ import java.util.Optional;
 
 /** The condition {@code BackedUp} of a cluster whose {@code spec.backup} can be carried out. */
 record BackupCondition(KVClusterSpec spec, BackupHistory history, ConditionMetadata metadata) {
+  static final String NOTHING_SERVES = "NothingServes";
+
   private static final String MISSED = "BackupMissed";
   private static final Duration INCREMENT_DELAY_MAX = Duration.ofMinutes(15);
 
@@ -38,6 +40,13 @@ record BackupCondition(KVClusterSpec spec, BackupHistory history, ConditionMetad
                 status.lastVerifiedTime() == null
                     ? metadata.unknown(CONDITION, "NoBackupYet", "no backup has been verified yet")
                     : metadata.condition(CONDITION, true, "Verified", withFindings(status)));
+  }
+
+  Condition nothingServes() {
+    return metadata.unknown(
+        CONDITION,
+        NOTHING_SERVES,
+        "the CronJob is suspended while all keyspaces are retired or standbys");
   }
 
   private static String withFindings(BackupStatus status) {

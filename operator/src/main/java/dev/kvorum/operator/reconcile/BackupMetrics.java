@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * The metrics of backups. They come from the clusters' status at each scrape, so they survive a
- * restart of the operator, and end with their cluster. A hibernating cluster has no age.
+ * restart of the operator, and end with their cluster. A cluster has no age while it hibernates, or
+ * serves no keyspace.
  */
 final class BackupMetrics extends Collector {
 
@@ -62,10 +63,10 @@ final class BackupMetrics extends Collector {
       Optional<BackupStatus> status = Optional.ofNullable(cluster.getStatus().backup());
       scheduled.addMetric(labels, status.map(BackupStatus::cronJob).isPresent() ? 1 : 0);
       status
-          .filter(_ -> !cluster.getSpec().hibernate())
+          .filter(_ -> !isAtRest(cluster))
           .ifPresent(each -> age.addMetric(labels, (double) age(each).toSeconds()));
       status
-          .filter(each -> each.increments() != null && !cluster.getSpec().hibernate())
+          .filter(each -> each.increments() != null && !isAtRest(cluster))
           .ifPresent(
               each -> {
                 List<String> own = labels(cluster, JobPod.Purpose.INCREMENT);
@@ -95,6 +96,13 @@ final class BackupMetrics extends Collector {
     Instant since =
         BackupHistory.lastVerified(status).orElseGet(() -> Instant.parse(status.enabledTime()));
     return Duration.between(since, clock.instant());
+  }
+
+  private static boolean isAtRest(KVCluster cluster) {
+    return cluster.getSpec().hibernate()
+        || HasConditions.find(cluster.getStatus(), BackupReport.CONDITION)
+            .filter(condition -> BackupCondition.NOTHING_SERVES.equals(condition.getReason()))
+            .isPresent();
   }
 
   private static boolean expectsBackups(KVCluster cluster) {

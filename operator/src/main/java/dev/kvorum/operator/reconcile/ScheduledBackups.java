@@ -13,6 +13,7 @@ import dev.kvorum.operator.backup.LocationCheck;
 import dev.kvorum.operator.model.BackupObjects;
 import dev.kvorum.operator.model.JobPod;
 import dev.kvorum.operator.model.JobPod.Purpose;
+import dev.kvorum.operator.observe.KeyspacePhases;
 import dev.kvorum.operator.observe.Observation;
 import dev.kvorum.operator.plan.ObservedState;
 import dev.kvorum.operator.plan.Reason;
@@ -106,8 +107,12 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
       Optional<String> missing =
           new LocationCheck(client)
               .missing(cluster.getMetadata().getNamespace(), cluster.getSpec().backup().target());
+      var condition = new BackupCondition(cluster.getSpec(), history, metadata);
       return BackupReport.of(
-          status, new BackupCondition(cluster.getSpec(), history, metadata).of(status, missing));
+          status,
+          missing.isEmpty() && servesNothing(observation)
+              ? condition.nothingServes()
+              : condition.of(status, missing));
     } catch (KubernetesClientException e) {
       // The CronJob that knew of the last backup may be gone already.
       return BackupReport.refused(Optional.of(status), refusal(e), metadata);
@@ -150,6 +155,7 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
       Observation observation) {
     // A CronJob that is resumed starts the run that it has missed at once.
     if (InitialRestore.isAwaited(cronJob.cluster(), observation)
+        || servesNothing(observation)
         || found.filter(ScheduledBackups::isSuspended).isPresent()
             && observation
                 .observed()
@@ -164,6 +170,16 @@ record ScheduledBackups(KubernetesClient client, Applier applier, EventPublisher
       jobs.deleteHeld(client);
     }
     return refused;
+  }
+
+  /**
+   * Empty backups would push the last ones with keys out of the target, and increments would fail.
+   */
+  private static boolean servesNothing(Observation observation) {
+    return observation
+        .cluster()
+        .filter(info -> KeyspacePhases.serveElsewhere(info.keyspaces()))
+        .isPresent();
   }
 
   private Optional<Step.Refuse> applyUser(KVCluster cluster) {

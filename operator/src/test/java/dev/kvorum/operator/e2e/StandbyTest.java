@@ -152,11 +152,16 @@ class StandbyTest {
             standby.name(), transfers.takeSlowestMillis());
   }
 
-  /** The cluster stays ready, also with a spec that its retired keyspace can't follow. */
+  /** The cluster makes no empty backups, and stays ready with a spec that it can't follow. */
   private static void awaitRetired(TestCluster cluster) {
-    cluster.change("{'shards': 3}");
+    cluster.change("{'shards': 3, 'backup': {'target': {'url': 's3://unused/kv'}}}");
     cluster.awaitSettled();
-    cluster.change("{'shards': 2}");
+    assertEquals(
+        "NothingServes",
+        TestCluster.condition(cluster.now(), "BackedUp").orElseThrow().getReason());
+    assertEquals(
+        "true", cluster.kubectl("get", "cronjob/kv-backup", "--output=jsonpath={.spec.suspend}"));
+    cluster.change("{'shards': 2, 'backup': null}");
     cluster.kubectl(
         "wait",
         "--for=jsonpath={.status.conditions[?(@.type=='Ready')].reason}=Retired",

@@ -51,6 +51,12 @@ class BackupMetricsTest {
     assertEquals(List.of(), samples("", "conditions: [{type: Ready}]"));
   }
 
+  @Test
+  void clusterThatServesNoKeyspaceHasNoAge() {
+    String status = ENABLED.replace("BackedUp", "BackedUp, reason: NothingServes");
+    assertEquals(List.of("scheduled 1.0"), samples("", status + "  cronJob: kv-backup"));
+  }
+
   private static List<String> samples(String spec, String status) {
     KVCluster cluster = Samples.cluster(spec);
     cluster.setStatus(Serialization.unmarshal(status, KVClusterStatus.class));

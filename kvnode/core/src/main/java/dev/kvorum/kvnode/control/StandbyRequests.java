@@ -159,6 +159,11 @@ public final class StandbyRequests {
    * @param afterNumber how many requests the caller knows of. If there are more, this is a repeat
    */
   public AdminRequestOutcome askSwitch(long standby, long afterNumber) {
+    Optional<RequestRefusal> conflict =
+        control.dateConflict(); // the promotion would be refused, with the source retired
+    if (conflict.isPresent()) {
+      return new AdminRequestOutcome.Refused(conflict.get());
+    }
     long now = control.checkedMillis();
     return submit(
         new StandbyCommand.AskSwitch(standby, afterNumber, now),
@@ -232,10 +237,11 @@ public final class StandbyRequests {
   }
 
   public AdminRequestOutcome delete(long standby) {
+    long now = control.checkedMillis();
     return submit(
-        new StandbyCommand.Delete(standby, control.checkedMillis()),
+        new StandbyCommand.Delete(standby, now),
         state -> state.keyspace(standby).isEmpty(),
-        state -> StandbyValidation.unknown(state, standby));
+        state -> StandbyValidation.delete(state, standby, now));
   }
 
   /**

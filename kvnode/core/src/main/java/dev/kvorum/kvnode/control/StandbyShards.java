@@ -37,7 +37,7 @@ record StandbyShards(ClusterControl control, Clock clock) {
       new StepSize("bytes that a standby settles", 1 << 20, 1);
 
   /** More shards at once would hold up the other replicas of their threads. */
-  private static final int SETTLING_MAX = 16;
+  private static final int SHARDS_AT_ONCE_MAX = 16;
 
   /** After this time a request answers that settling goes on when it is repeated. */
   private static final long SETTLING_NANOS = Duration.ofSeconds(5).toNanos();
@@ -100,7 +100,7 @@ record StandbyShards(ClusterControl control, Clock clock) {
               SETTLED_BYTES.get(),
               dateMillis.getAsLong());
       SequencedMap<Long, StandbyEntry> entries = new LinkedHashMap<>();
-      while (entries.size() < SETTLING_MAX && !left.isEmpty()) {
+      while (entries.size() < SHARDS_AT_ONCE_MAX && !left.isEmpty()) {
         entries.put(left.remove(), settle);
       }
       List<Outcome.OfWrite> outcomes = control.backups().send(entries);

@@ -84,7 +84,8 @@ public sealed interface CopierCommand extends MetaCommand.StateChange {
   }
 
   /**
-   * Says why the copier of the open round gets no further.
+   * Says why the copier of the open round gets no further. If the standby lags, one that can't
+   * start may say so too.
    *
    * @param stops whether that is for good (safety rule F4)
    */
@@ -102,7 +103,7 @@ public sealed interface CopierCommand extends MetaCommand.StateChange {
           keyspace,
           standby ->
               standby.phase() == Standby.Phase.FOLLOWING
-                  && standby.copier() == copier
+                  && (standby.copier() == copier || !stops && standby.lagsTooMuchAt(atMillis))
                   && (stops || standby.committed().round() < round),
           standby ->
               stops

@@ -217,6 +217,12 @@ public record Keyspace(
     return with(settings.withReadOnly(wantsReadOnly())).with(handover.in(Handover.Phase.RESUMED));
   }
 
+  /** Closed, so that its name becomes free. */
+  Keyspace dropping() {
+    Keyspace closed = with(settings.close()).withoutHandover();
+    return handover.isComplete() ? closed.with(handover.in(Handover.Phase.DISCARDED)) : closed;
+  }
+
   Keyspace leasedUntil(long millis) {
     return change(copy -> copy.leaseEndMillis = millis);
   }

@@ -249,7 +249,7 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
         before
             .withoutReshard(
                 keyspace.name(), "the keyspace is dropped", OperationImpact.NONE, atMillis)
-            .with(keyspace.with(keyspace.settings().close()).withoutHandover().keptFor(keepHours));
+            .with(keyspace.dropping().keptFor(keepHours));
     return LossCommand.replaceFenced(closing, keyspace.name(), atMillis);
   }
 

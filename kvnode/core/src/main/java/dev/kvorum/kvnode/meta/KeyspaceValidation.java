@@ -102,9 +102,7 @@ public final class KeyspaceValidation {
             .or(() -> refuseAsConflict("there is a keyspace %s already".formatted(name)));
   }
 
-  /**
-   * Refuses a name that a standby is to get, unless that standby's source has it (safety rule F6).
-   */
+  /** Refuses a name that another cluster is to serve (safety rule F6). */
   public static Optional<RequestRefusal> reserved(ClusterState state, String name) {
     return state.standbysOf(name).stream()
         .findFirst()
@@ -113,7 +111,17 @@ public final class KeyspaceValidation {
             standby ->
                 RequestRefusal.conflict(
                     "standby %d is to get the name %s: promote or delete it, or choose another name"
-                        .formatted(standby.id(), name)));
+                        .formatted(standby.id(), name)))
+        .or(
+            () ->
+                state
+                    .keyspace(name)
+                    .filter(Keyspace::isRetired)
+                    .flatMap(
+                        _ ->
+                            refuseAsConflict(
+                                "keyspace %s is retired, and another cluster may serve it: choose another name, or open it by 'kv keyspaces undrop --force'"
+                                    .formatted(name))));
   }
 
   /** Safety rule F5. */

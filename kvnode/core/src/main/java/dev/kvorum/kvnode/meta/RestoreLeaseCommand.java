@@ -11,6 +11,9 @@ public sealed interface RestoreLeaseCommand extends MetaCommand.StateChange {
   /** How long the keyspace is kept after the last renewal. */
   Duration LEASE = Duration.ofSeconds(60);
 
+  /** So often the client of a copy renews its lease. */
+  Duration RENEWAL = LEASE.dividedBy(6);
+
   @Override
   default int featureLevel() {
     return FeatureLevel.LEASED_RESTORES;

@@ -238,6 +238,11 @@ public record ShardLoss(Keyspace keyspace, List<Lost> shards, List<NodeInfo> sil
    */
   public Optional<RequestRefusal> refusalToFence(
       ClusterState state, List<Long> seen, List<Long> givenUp) {
+    if (keyspace.standby().isWaiting()) {
+      return refuseAsConflict(
+          "keyspace %s is a standby: 'kv standby delete %d' deletes it, and 'kv standby follow' makes a new one"
+              .formatted(keyspace.name(), keyspace.id()));
+    }
     if (state.hasNeverServed(keyspace.name())) {
       return refuseAsConflict(
           "keyspace %s has never served: drop it without --lost".formatted(keyspace.name()));

@@ -118,33 +118,22 @@ public sealed interface StandbyCommand extends MetaCommand.StateChange {
                   fitsEngine ? source.historyKeeps() : HistoryKeeps.RENEWALS);
       return found
           .with(settings)
-          .withQuota(source.quotaBytes(), false)
+          .withQuota(source.quotaFor(found.replicationFactor()), false)
           .loggingWrites(source.logWrites())
           .with(found.standby().promoted(how))
           .awaitingName(true);
     }
   }
 
-  /** Deletes a standby. A keyspace that was retired only to keep the name for it serves again. */
+  /** Deletes a standby. A keyspace that was retired for it stays so, as the source still serves. */
   record Delete(long keyspace, long atMillis) implements StandbyCommand {
     @Override
     public ClusterState applyUnversioned(ClusterState before) {
       return before
           .keyspace(keyspace)
-          .filter(found -> found.standby().isWaiting())
-          .map(
-              found ->
-                  reopenHolder(KeyspaceStep.remove(before, found, atMillis), found.plainName()))
+          .filter(_ -> StandbyValidation.delete(before, keyspace, atMillis).isEmpty())
+          .map(found -> KeyspaceStep.remove(before, found, atMillis))
           .orElse(before);
-    }
-
-    private ClusterState reopenHolder(ClusterState state, String name) {
-      return state
-          .keyspace(name)
-          .filter(holder -> holder.isRetired() && holder.handover().heir().switchNumber() == 0)
-          .filter(_ -> state.standbysOf(name).isEmpty())
-          .map(holder -> new KeyspaceCommand.Undrop(holder.id(), atMillis).applyUnversioned(state))
-          .orElse(state);
     }
   }
 

@@ -47,6 +47,23 @@ public final class StandbyValidation {
             });
   }
 
+  /** A copier that runs might retire the source for a standby that is gone. */
+  public static Optional<RequestRefusal> delete(ClusterState state, long keyspace, long nowMillis) {
+    return unknown(state, keyspace)
+        .or(
+            () ->
+                state
+                    .keyspace(keyspace)
+                    .map(Keyspace::standby)
+                    .filter(
+                        standby ->
+                            standby.switchRequest().isOpen() && !standby.lagsTooMuchAt(nowMillis))
+                    .flatMap(
+                        _ ->
+                            refuseAsConflict(
+                                "a switch to standby %d is under way".formatted(keyspace))));
+  }
+
   /** A promotion never closes a keyspace that clients may use (safety rule F6). */
   private static Optional<RequestRefusal> nameServed(ClusterState state, String name) {
     return state

@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.standby;
 
 import dev.kvorum.kvnode.meta.CopierCommand;
 import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.standby.Handover;
 import dev.kvorum.kvnode.meta.standby.Standby;
 import dev.kvorum.kvnode.meta.standby.StandbySource;
 import dev.kvorum.kvnode.meta.status.NameState;
@@ -52,7 +53,15 @@ public final class Copier {
   public static long follow(
       Link link, StandbyStart.Choices choices, StandbyStart.FirstCopy firstCopy) {
     Rounds rounds = new StandbyStart(link, choices, firstCopy).run();
-    new Copier(link, rounds).run();
+    var copier = new Copier(link, rounds);
+    try {
+      copier.run();
+    } catch (CopierException e) {
+      if (e.isFinal() && copier.isSwitching) {
+        copier.plannedSwitch.resumeSource();
+      }
+      throw e;
+    }
     return rounds.id();
   }
 
@@ -90,12 +99,14 @@ public final class Copier {
     }
     NameState state = link.sourceState();
     Keyspace source = sourceIn(state, standby.source());
-    isSwitching = true;
+    isSwitching =
+        source.handover().phase() != Handover.Phase.RESUMED
+            && source.handover().heir().is(target.cluster(), rounds.id());
     if (plannedSwitch.goOn(target, standby, state, source)) {
       return Duration.ZERO;
     }
-    isSwitching = false;
-    return standby.takesRounds() ? round(standby, source) : PERIOD_MIN;
+
+    return standby.takesRounds() ? round(standby, source, target.nowMillis()) : PERIOD_MIN;
   }
 
   private void follow(SumComparison.Result compared, Standby standby) {
@@ -108,20 +119,19 @@ public final class Copier {
     }
   }
 
-  private Duration round(Standby standby, Keyspace source) {
+  private Duration round(Standby standby, Keyspace source, long nowMillis) {
     long begun = link.clock().nanos();
-    SourceCut cut = rounds.copy(standby.source(), source, comparison.equalAtMillis());
+
     boolean isAsked = standby.switchRequest().isOpen();
     boolean wantsSums =
-        isAsked
-            ? !plannedSwitch.isCompared()
-            : comparison.isDue(standby, cut.moment().earliestMillis());
-    if (wantsSums && !comparison.isRunning()) {
+        isAsked ? !plannedSwitch.isCompared() : comparison.isDue(standby, nowMillis);
+    boolean compares = wantsSums && !comparison.isRunning();
+    SourceCut cut = rounds.copy(standby.source(), source, comparison.equalAtMillis(), compares);
+    if (compares) {
       comparison.begin(cut, rounds.id());
-    } else {
-      cut.close();
     }
     if (isAsked && plannedSwitch.isCompared()) {
+      isSwitching = true;
       plannedSwitch.pauseIfCaughtUp(standby, Duration.ofNanos(link.clock().nanos() - begun));
       return Duration.ZERO;
     }
@@ -156,7 +166,7 @@ public final class Copier {
    */
   private Duration failed(SiteException failure) {
     String why = Link.asProblem(String.valueOf(failure.getMessage()));
-    boolean hasFailedBefore = problem.isPresent();
+
     if (!problem.equals(Optional.of(why))) {
       link.log().accept("trying again: " + why);
     }
@@ -165,10 +175,8 @@ public final class Copier {
       throw stop(why);
     }
     report(why, false);
-    if (isSwitching) {
-      return RETRY_IN_SWITCH;
-    }
-    return hasFailedBefore ? PERIOD_MAX : PERIOD_MIN;
+    // A cut that fails may have paused the writes for as long as it may.
+    return isSwitching ? RETRY_IN_SWITCH : PERIOD_MAX;
   }
 
   /**

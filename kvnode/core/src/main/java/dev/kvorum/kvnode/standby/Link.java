@@ -32,7 +32,7 @@ public record Link(
   private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
 
   /** Shards take new settings in a fraction of this time, unless they have no leader. */
-  private static final Duration SETTLING_MAX = Duration.ofSeconds(10);
+  private static final Duration NEW_SETTINGS_MAX = Duration.ofSeconds(10);
 
   NameState sourceState() {
     return source.state(sourceName);
@@ -75,7 +75,7 @@ public record Link(
               .filter(now -> now.handover().isAt(keyspace.handover()) && state.isSettled(now))
               .isPresent();
         };
-    if (!await(SETTLING_MAX, isSettled)) {
+    if (!await(NEW_SETTINGS_MAX, isSettled)) {
       throw new SiteException(
           "the shards of keyspace %s have not followed its last change in time: 'kv status' there shows why"
               .formatted(keyspace.name()));

@@ -117,7 +117,7 @@ final class OpenCut implements AutoCloseable {
   void renewIfDue() {
     long last = renewedNanos.get();
     long now = link.clock().nanos();
-    if (now - last >= RENEWAL_NANOS && renewedNanos.compareAndSet(last, now)) {
+    if (!isClosed && now - last >= RENEWAL_NANOS && renewedNanos.compareAndSet(last, now)) {
       site.renew(cut);
     }
   }

@@ -93,6 +93,14 @@ final class PlannedSwitch {
       return Optional.of(
           "another keyspace serves the name %s in the standby's cluster".formatted(link.name()));
     }
+    if (target
+        .holder()
+        .filter(holder -> holder.settings().closed() && !target.isSettled(holder))
+        .isPresent()) {
+      return Optional.of(
+          "the retired keyspace %s of the standby's cluster is not closed yet: 'kv status' shows what it waits for"
+              .formatted(link.name()));
+    }
     if (state.isResharded()) {
       return Optional.of("the source is changing its number of shards");
     }
@@ -131,6 +139,9 @@ final class PlannedSwitch {
           link.commitAtSource(new CopierCommand.Resume(source.id(), handover.pause()));
         }
       }
+      case DISCARDED -> {
+        return false;
+      }
       case RESUMED -> {
         if (!isAsked) {
           return false;
@@ -150,7 +161,7 @@ final class PlannedSwitch {
   private void retire(Standby standby, Keyspace source, long sourceMillis) {
     try {
       link.awaitShards(link.source(), source);
-      try (SourceCut last = rounds.copy(standby.source(), source, 0)) {
+      try (SourceCut last = rounds.copy(standby.source(), source, 0, true)) {
         rounds.sendRetryRecords(last);
       }
       NameState after =
@@ -173,6 +184,25 @@ final class PlannedSwitch {
   private void promote(Keyspace source) {
     link.awaitShards(link.source(), source);
     link.target().promote(rounds.id());
+  }
+
+  /** The copier ends for good, so the source need not wait for the end of its pause. */
+  void resumeSource() {
+    try {
+      NameState target = link.targetState();
+      link.sourceState()
+          .holder()
+          .filter(
+              source ->
+                  source.handover().isPaused()
+                      && source.handover().heir().is(target.cluster(), rounds.id()))
+          .ifPresent(
+              source ->
+                  link.commitAtSource(
+                      new CopierCommand.Resume(source.id(), source.handover().pause())));
+    } catch (SiteException e) {
+      link.log().accept("the source will end its pause by itself: " + e.getMessage());
+    }
   }
 
   /** Ends the request. The source serves as before. */

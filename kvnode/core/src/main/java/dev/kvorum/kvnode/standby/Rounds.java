@@ -9,16 +9,9 @@ import dev.kvorum.kvnode.meta.standby.StandbyCut;
 import dev.kvorum.kvnode.meta.standby.StandbySource;
 import dev.kvorum.kvnode.meta.status.NameState;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
-import dev.kvorum.kvnode.shard.machine.time.StampClock;
 
 /** Opens, fills and commits the rounds of one standby. One thread uses it. */
 final class Rounds {
-  /**
-   * A shard's time stands still for up to ten seconds in an election, which changes no key's date.
-   */
-  private static final long TIME_STEP_MILLIS_MIN =
-      StampClock.LEADERLESS_MAX.plusSeconds(1).toMillis();
-
   private final Link link;
   private final long id;
 
@@ -86,13 +79,19 @@ final class Rounds {
    * Brings the standby to a new cut of its source, which the caller closes.
    *
    * @param comparedAtMillis as in {@link CopierCommand.CommitRound}
+   * @param keepsRows whether the caller will read the cut. Otherwise the source need not keep it
+   *     while the standby settles
    */
-  SourceCut copy(StandbySource identity, Keyspace source, long comparedAtMillis) {
+  SourceCut copy(
+      StandbySource identity, Keyspace source, long comparedAtMillis, boolean keepsRows) {
     open();
-    SourceCut cut = SourceCut.make(link, identity, source, round);
+    SourceCut cut = SourceCut.make(link, identity, source, round, committed);
     try {
       isFresh = false;
       cut.rows().read(this::changesOf, (_, rows) -> link.target().stage(id, round, rows));
+      if (!keepsRows) {
+        cut.close();
+      }
       commit(cut, comparedAtMillis);
       return cut;
     } catch (RuntimeException e) {
@@ -152,11 +151,6 @@ final class Rounds {
    * have not: its cluster's date was corrected, or an outage doesn't count (safety rule F13).
    */
   private boolean hasStepped(CutShard shard) {
-    return committed.shards().stream()
-        .filter(before -> before.range().intersect(shard.range()).isPresent())
-        .anyMatch(
-            before ->
-                Math.abs(shard.wallAheadMillis() - before.wallAheadMillis())
-                    > TIME_STEP_MILLIS_MIN);
+    return committed.driftOf(shard.range(), shard.wallAheadMillis()).isEmpty();
   }
 }

@@ -15,7 +15,8 @@ import java.util.Optional;
  */
 record SourceCut(OpenCut rows, StandbyCut moment) implements AutoCloseable {
   /** Reads the standby's date before and after the cut, so that no rule relies on equal clocks. */
-  static SourceCut make(Link link, StandbySource identity, Keyspace source, long round) {
+  static SourceCut make(
+      Link link, StandbySource identity, Keyspace source, long round, StandbyCut before) {
     long earliestMillis = link.targetState().nowMillis();
     var rows = new OpenCut(link, link.source(), identity.keyspace());
     try {
@@ -34,7 +35,10 @@ record SourceCut(OpenCut rows, StandbyCut moment) implements AutoCloseable {
               .map(
                   shard ->
                       new StandbyCut.Position(
-                          shard.range(), shard.version(), shard.wallAheadMillis()))
+                          shard.range(),
+                          shard.version(),
+                          shard.wallAheadMillis(),
+                          before.driftOf(shard.range(), shard.wallAheadMillis()).orElse(0)))
               .toList();
       return new SourceCut(
           rows,
@@ -53,6 +57,7 @@ record SourceCut(OpenCut rows, StandbyCut moment) implements AutoCloseable {
         settings.historyMillis(),
         settings.historyKeeps(),
         source.quotaBytes(),
+        source.replicationFactor(),
         source.logWrites());
   }
 

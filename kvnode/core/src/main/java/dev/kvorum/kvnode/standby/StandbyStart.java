@@ -6,9 +6,11 @@ import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.CopierCommand;
 import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.RestoreLeaseCommand;
 import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
 import dev.kvorum.kvnode.meta.standby.Handover;
 import dev.kvorum.kvnode.meta.standby.Standby;
+import dev.kvorum.kvnode.meta.standby.StandbyCut;
 import dev.kvorum.kvnode.meta.standby.StandbySource;
 import dev.kvorum.kvnode.meta.status.NameState;
 import java.util.Optional;
@@ -58,6 +60,36 @@ public final class StandbyStart {
 
   Rounds run() {
     NameState target = link.targetState();
+    try {
+      return run(target);
+    } catch (SiteException | CopierException e) {
+      target.keyspaces().stream()
+          .filter(
+              each ->
+                  each.standby().phase() == Standby.Phase.FOLLOWING
+                      && each.standby().lagsTooMuchAt(target.nowMillis()))
+          .forEach(stalled -> report(stalled, target.nowMillis(), e));
+      throw e;
+    }
+  }
+
+  /** Under a supervisor, nobody may read why this process ends. */
+  private void report(Keyspace stalled, long nowMillis, RuntimeException failure) {
+    try {
+      link.commitAtTarget(
+          new CopierCommand.Report(
+              stalled.id(),
+              link.copier(),
+              stalled.standby().round(),
+              Link.asProblem("its copier can't start: " + failure.getMessage()),
+              false,
+              nowMillis));
+    } catch (SiteException e) {
+      failure.addSuppressed(e);
+    }
+  }
+
+  private Rounds run(NameState target) {
     NameState state = link.sourceState();
     checkLevel(target, "this cluster");
     checkLevel(state, "the source's cluster");
@@ -70,6 +102,12 @@ public final class StandbyStart {
                         "the source's cluster has no keyspace " + link.sourceName(),
                         "'kv keyspaces list' there shows the names."));
     var identity = new StandbySource(state.cluster(), source.id(), source.name());
+    if (target.cluster().equals(state.cluster())
+        && link.name().equals(source.name())
+        && isResultOfThisCommand(source)
+        && target.keyspaces().size() == 1) {
+      return new Rounds(link, source.id());
+    }
     Optional<Keyspace> existing = existing(target, identity);
     if (existing.isPresent()) {
       return goOn(existing.get(), identity);
@@ -84,7 +122,14 @@ public final class StandbyStart {
                         && !identity.equals(
                             new StandbySource(target.cluster(), found.id(), found.name())));
     holder.ifPresent(this::checkHolder);
-    try (SourceCut cut = SourceCut.make(link, identity, source, Standby.FIRST_ROUND)) {
+    target.keyspaces().stream()
+        .filter(
+            each ->
+                each.standby().phase() == Standby.Phase.COPYING
+                    && !each.isAbandonedAt(target.nowMillis()))
+        .forEach(this::checkAbandoned);
+    try (SourceCut cut =
+        SourceCut.make(link, identity, source, Standby.FIRST_ROUND, StandbyCut.NONE)) {
       return begin(target, plan(target, identity, source, cut), holder, cut);
     }
   }
@@ -117,6 +162,33 @@ public final class StandbyStart {
                 .filter(each -> each.standby().isWaiting() && !each.takesRows())
                 .filter(each -> each.id() > choices.again().orElse(-1L))
                 .findFirst());
+  }
+
+  /** After a switch within one cluster, the promoted keyspace has the source's name. */
+  private boolean isResultOfThisCommand(Keyspace source) {
+    return source.standby().isPromoted()
+        && source.id() > choices.again().orElse(-1L)
+        && choices.engine().orElse(source.engine()) == source.engine()
+        && choices.replicas().orElse(source.replicationFactor()) == source.replicationFactor()
+        && choices.shards().orElse(source.shardsWanted()) == source.shardsWanted();
+  }
+
+  /** Two copiers that delete each other's first copy would never finish one. */
+  private void checkAbandoned(Keyspace unfinished) {
+    link.log()
+        .accept("waiting to see whether another copier still loads standby " + unfinished.id());
+    if (link.await(
+        RestoreLeaseCommand.RENEWAL.plusSeconds(3),
+        () ->
+            link.targetState()
+                .keyspace(unfinished.id())
+                .filter(
+                    now -> now.leaseEndMillis() != unfinished.leaseEndMillis() || !now.takesRows())
+                .isPresent())) {
+      throw CopierException.forNow(
+          "another copier takes the first copy of standby " + unfinished.id(),
+          "A standby needs only one.");
+    }
   }
 
   private Rounds goOn(Keyspace standby, StandbySource identity) {
@@ -226,7 +298,7 @@ public final class StandbyStart {
     }
     firstCopy.load(cut.rows().cut(), id, plan.shards());
     var rounds = new Rounds(link, id);
-    rounds.commit(cut, cut.moment().earliestMillis());
+    rounds.commit(cut, 0);
     link.log().accept("standby %d follows its source".formatted(id));
     return rounds;
   }

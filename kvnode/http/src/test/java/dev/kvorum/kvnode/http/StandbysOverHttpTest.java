@@ -176,7 +176,7 @@ class StandbysOverHttpTest {
   }
 
   private void commitFirstCopy() throws IOException {
-    var positions = List.of(new StandbyCut.Position(HashRange.ALL, 5, 0));
+    var positions = List.of(new StandbyCut.Position(HashRange.ALL, 5, 0, 0));
     var cut =
         new StandbyCut(
             1, NOW_MILLIS, NOW_MILLIS, NOW_MILLIS, positions, StandbyCut.NONE.settings());

@@ -88,13 +88,28 @@ public final class KeyspacesCopy implements Runnable {
           new SupportedSettings(admin, options, report).of(cut.cut().keyspaces().getFirst());
       Restore.Result<CutCopy> result =
           new RestoreSequence(admin, options, Optional.empty(), report, err)
-              .one(new CutCopy(source, cut, keyspace), () -> {});
+              .one(
+                  new CutCopy(source, cut, keyspace),
+                  () -> {
+                    if (replacesItself) {
+                      checkReadOnly(source);
+                    }
+                  });
       if (!isStill) {
         report.warn(
             "the original is not read-only, so the copy lacks its writes since "
                 + TimeText.date(cut.cut().atMillis()));
       }
       report.copied(result);
+    }
+  }
+
+  /** Somebody may have let the original take writes during the copy. */
+  private void checkReadOnly(SourceCluster source) {
+    if (!source.keyspace(name).readOnly()) {
+      throw BackupFailures.failed(
+          "keyspace %s has taken writes again, which its copy would lose".formatted(name),
+          "Nothing was replaced. Keep it read-only until the copy has ended.");
     }
   }
 }

@@ -4,11 +4,9 @@ import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.call.CallFailedException;
 import dev.kvorum.kvnode.meta.RestoreLeaseCommand;
 import java.io.PrintStream;
-import java.time.Duration;
 
 /** Tells a cluster that the client of a copy still runs, until this is closed. */
 final class RestoreLease implements AutoCloseable {
-  private static final Duration RENEWAL = RestoreLeaseCommand.LEASE.dividedBy(6);
 
   private final Thread renewer;
 
@@ -25,7 +23,7 @@ final class RestoreLease implements AutoCloseable {
       BackupClient admin, String keyspaceId, PrintStream err) {
     while (true) {
       try {
-        Thread.sleep(RENEWAL);
+        Thread.sleep(RestoreLeaseCommand.RENEWAL);
         admin.attempt(AdminRoutes.RENEW_RESTORE.of(keyspaceId));
       } catch (CallFailedException failed) {
         err.println("the lease of the copy was not renewed: " + BackupFailures.describe(failed));

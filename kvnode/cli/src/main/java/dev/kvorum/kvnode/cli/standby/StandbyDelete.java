@@ -1,9 +1,13 @@
 package dev.kvorum.kvnode.cli.standby;
 
 import dev.kvorum.client.admin.AdminRoutes;
+import dev.kvorum.client.admin.StandbyInfo;
 import dev.kvorum.kvnode.cli.backup.BackupClient;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
+import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.cli.shell.ExitCode;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code kv standby delete}. */
@@ -14,11 +18,14 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  kv standby delete 7",
       "",
-      "Its copier ends, and its source stays as it is. A keyspace that was retired to keep the name for it serves again."
+      "Its copier ends, and its source stays as it is. A keyspace that was retired to keep the name for it stays so, until 'kv keyspaces undrop --force'."
     })
 final class StandbyDelete extends StandbyVerb {
   @Parameters(paramLabel = "ID", description = "As 'kv standby list' shows it.")
   private long id;
+
+  @Option(names = "--yes", description = "Don't ask.")
+  private boolean isConfirmed;
 
   StandbyDelete(CommandEnvironment commandEnvironment) {
     super(commandEnvironment);
@@ -26,8 +33,22 @@ final class StandbyDelete extends StandbyVerb {
 
   @Override
   void run(BackupClient admin) {
+    if (!isConfirmed) {
+      confirm(find(admin, Long.toString(id)));
+    }
     print(
         admin.read(AdminRoutes.DELETE_STANDBY.of(Long.toString(id))),
         "standby " + id + " is deleted");
+  }
+
+  private void confirm(StandbyInfo standby) {
+    String typed =
+        commandEnvironment.ask(
+            "Standby %s of %s is %s. This deletes all its keys for good. Type %s to go on: "
+                .formatted(standby.id(), standby.name(), standby.phase(), standby.name()));
+    if (!standby.name().equals(typed)) {
+      throw new CommandFailedException(
+          ExitCode.FAILED, "nothing was deleted", "--yes deletes it without this question.");
+    }
   }
 }

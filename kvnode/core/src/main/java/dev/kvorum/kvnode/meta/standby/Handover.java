@@ -27,7 +27,9 @@ public record Handover(Phase phase, long pause, Heir heir, long sinceMillis, boo
     /** The keyspace serves as before the pause. */
     RESUMED,
     /** The keyspace is closed, and keeps its name and its data. */
-    RETIRED
+    RETIRED,
+    /** The keyspace was dropped after it was retired, and its heir may still serve. */
+    DISCARDED
   }
 
   /**
@@ -55,6 +57,11 @@ public record Handover(Phase phase, long pause, Heir heir, long sinceMillis, boo
   /** Whether both are in the same phase of the same pause. */
   public boolean isAt(Handover other) {
     return phase == other.phase && pause == other.pause;
+  }
+
+  /** Whether the heir may serve in place of the keyspace. */
+  public boolean isComplete() {
+    return phase == Phase.RETIRED || phase == Phase.DISCARDED;
   }
 
   public boolean isPaused() {

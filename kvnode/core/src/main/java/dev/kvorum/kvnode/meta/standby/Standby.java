@@ -98,6 +98,8 @@ public record Standby(
    * @param comparedMillis a later {@link #comparedAtMillis}, or 0
    */
   public Standby committing(StandbyCut cut, long comparedMillis) {
+    // The first copy is verified.
+    long compared = phase == Phase.COPYING ? cut.earliestMillis() : comparedMillis;
     return new Standby(
         Phase.FOLLOWING,
         source,
@@ -105,7 +107,7 @@ public record Standby(
         copier,
         heardAtMillis,
         cut,
-        comparedMillis == 0 ? comparedAtMillis : comparedMillis,
+        compared == 0 ? comparedAtMillis : compared,
         switchRequest,
         "");
   }

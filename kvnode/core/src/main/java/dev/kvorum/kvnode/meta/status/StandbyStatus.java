@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.meta.standby.Standby;
 import dev.kvorum.kvnode.meta.standby.StandbyCut;
 import dev.kvorum.kvnode.meta.standby.StandbySource;
 import dev.kvorum.kvnode.text.TimeText;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -27,6 +28,9 @@ public final class StandbyStatus {
           "promoting",
           "switched",
           "forced");
+
+  /** Nothing else would notice that the two sides differ (safety rule F4). */
+  private static final Duration UNCOMPARED_MAX = Duration.ofDays(3);
 
   private static final String START_COPIER = "start 'kv standby follow' again";
 
@@ -87,8 +91,16 @@ public final class StandbyStatus {
     if (standby.phase() == Standby.Phase.COPYING && keyspace.isAbandonedAt(nowMillis)) {
       return Optional.of("its copier has ended during the first copy: " + START_COPIER);
     }
-    return standby.phase() == Standby.Phase.FOLLOWING && standby.lagsTooMuchAt(nowMillis)
-        ? Optional.of(causeOfLag(standby, nowMillis))
+    if (standby.phase() != Standby.Phase.FOLLOWING) {
+      return Optional.empty();
+    }
+    if (standby.lagsTooMuchAt(nowMillis)) {
+      return Optional.of(causeOfLag(standby, nowMillis));
+    }
+    return nowMillis - standby.comparedAtMillis() > UNCOMPARED_MAX.toMillis()
+        ? Optional.of(
+            "its keys were last compared with the source's at %s: the output of its copier says why"
+                .formatted(TimeText.date(standby.comparedAtMillis())))
         : Optional.empty();
   }
 

@@ -110,7 +110,9 @@ public final class WriteHold {
   void begin(long cut, Purpose purpose, Consumer<HoldResult> answer, long now) {
     if (!core.acceptsProposals() || proposals.delaysReads()) {
       answer.accept(new HoldResult.Refused("its leader has just changed"));
-    } else if (hold != null || purpose == Purpose.SNAPSHOT && refusesSnapshots(now)) {
+    } else if (hold != null
+        || purpose == Purpose.SNAPSHOT && refusesSnapshots(now)
+        || purpose == Purpose.STANDBY && lag.isTooLong()) {
       answer.accept(new HoldResult.Busy());
     } else {
       hold = new Hold(cut, purpose, core.term(), core.status().last(), Math.abs(proposals.stamp()));

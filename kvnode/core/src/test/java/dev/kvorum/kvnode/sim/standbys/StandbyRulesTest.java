@@ -179,12 +179,7 @@ class StandbyRulesTest {
   void ruleF4_aGapInTheHistoryStopsTheStandbyForGood() {
     follow();
     freezeBefore("a cut");
-    for (long millis : List.of(0L, HOUR_MILLIS)) {
-      two.source.ask(control -> control.keyspaces().setHistory(0, millis));
-      two.source.pass(1_000);
-    }
-    two.source.ask(control -> control.keyspaces().setHistoryKeeps(0, HistoryKeeps.RENEWALS));
-    two.copiers.thaw();
+    makeGapInHistory();
     assertEndsForGood("history no longer has all changes");
     assertEquals("stopped", status().phase());
     two.loseSource();
@@ -248,6 +243,26 @@ class StandbyRulesTest {
   }
 
   @Test
+  void ruleF6_theNameStaysClosedWhenItsStandbyIsDeleted() {
+    follow();
+    long id = two.standby().orElseThrow().id();
+    assertInstanceOf(
+        AdminRequestOutcome.Done.class, two.target.ask(control -> control.standbys().delete(id)));
+    two.source.pass(1_000);
+    assertInstanceOf(Outcome.Refusal.class, two.target.write(ScriptedLog.put(KEY, "v")));
+    var restore =
+        new RestoreRequests.Plan(
+            Side.NAME,
+            KEYSPACE,
+            new RestoreRequests.Source(two.target.dateMillis(), 1, false),
+            true,
+            Optional.empty());
+    assertInstanceOf(
+        AdminRequestOutcome.Refused.class,
+        two.target.ask(control -> control.restores().begin(restore).outcome()));
+  }
+
+  @Test
   void ruleF6_aWrittenKeyspaceIsNotRetiredUnasked() {
     start(0);
     assertInstanceOf(Outcome.Created.class, two.target.write(ScriptedLog.put(KEY, "mine")));
@@ -307,6 +322,23 @@ class StandbyRulesTest {
     assertContains("the source may be retired", status().problem().orElseThrow());
     two.copiers.start();
     two.completeSwitch();
+  }
+
+  @Test
+  void ruleF8_aCopierThatStopsForGoodEndsThePauseAtOnce() {
+    follow();
+    two.askSwitch();
+    freezeBefore("Pause");
+    two.copiers.thaw();
+    freezeBefore("a cut");
+    long id = two.standby().orElseThrow().id();
+    assertInstanceOf(
+        AdminRequestOutcome.Refused.class,
+        two.target.ask(control -> control.standbys().delete(id)));
+    makeGapInHistory();
+    assertEndsForGood("history no longer has all changes");
+    two.source.pass(1_000);
+    assertInstanceOf(Outcome.Created.class, two.source.write(ScriptedLog.put(KEY, "v")));
   }
 
   @Test
@@ -406,6 +438,55 @@ class StandbyRulesTest {
   }
 
   @Test
+  void ruleF12_theStatusSaysWhyACopierCannotStart() {
+    follow();
+    two.loseSource();
+    two.target.skipUntil(two.context.now() + 31 * SECOND);
+    two.copiers.start();
+    two.await(
+        "the status has the cause",
+        () -> status().problem().orElseThrow().contains("its copier can't start"));
+  }
+
+  @Test
+  void ruleF12_aStandbyThatIsNotComparedForDaysIsNotHealthy() {
+    follow();
+    Keyspace standby = two.standby().orElseThrow();
+    StandbyCut last = standby.standby().committed();
+    long later = last.earliestMillis() + 96 * HOUR_MILLIS;
+    var cut =
+        new StandbyCut(
+            standby.standby().round(), later, later, later, last.shards(), last.settings());
+    ClusterState state =
+        new CopierCommand.CommitRound(standby.id(), cut, standby.standby().copier(), 0)
+            .applyUnversioned(two.target.map());
+    assertContains(
+        "last compared", StandbyStatus.all(state, later).getFirst().problem().orElseThrow());
+  }
+
+  @Test
+  void ruleF13_smallStepsOfTheDateEndNoKeyEarly() {
+    follow();
+    for (int i = 0; i < 3; i++) {
+      two.sides.forEach(side -> side.moveDate(9_000));
+      two.awaitRound();
+    }
+    two.completeSwitch();
+  }
+
+  @Test
+  void aCopierThatStartsAfterASwitchInOneClusterMakesNoNewStandby() {
+    start(0);
+    two.follow(two.source, Optional.empty(), Optional.of(3));
+    two.awaitRound();
+    two.completeSwitch();
+    var again = new Copiers(two.source, two.source, StandbyStart.Choices.NONE);
+    again.start();
+    two.source.pass(3_000);
+    assertEquals(List.of("promoted " + two.source.holder().id()), again.said());
+  }
+
+  @Test
   void ruleF13_noKeyEndsEarlyWhenTheDateIsCorrected() {
     follow();
     two.source.write(ScriptedLog.put(KEY, "v", HOUR_MILLIS));
@@ -446,14 +527,18 @@ class StandbyRulesTest {
   }
 
   @Test
-  void aSourceAboveItsQuotaIsCopiedWholeAndPassesTheQuotaOn() {
-    follow();
+  void aSourceAboveItsQuotaIsCopiedWholeAndPassesItsQuotaForEachReplicaOn() {
+    start(0);
+    two.target.ask(control -> control.keyspaces().setReplicationFactor(0, 1));
+    two.follow();
+    two.awaitRound();
     two.endApplications();
     two.source.write(ScriptedLog.put(KEY, "v".repeat(2_000)));
-    two.source.ask(control -> control.keyspaces().setQuota(0, 1_000));
+    two.source.ask(control -> control.keyspaces().setQuota(0, 900));
     two.await("the source is full", () -> two.source.holder().full());
     two.completeSwitch();
     assertInstanceOf(Outcome.Found.class, two.source.read(KEY));
+    assertEquals(300, two.source.holder().quotaBytes());
     two.await("the promoted keyspace is full", () -> two.source.holder().full());
   }
 
@@ -491,6 +576,16 @@ class StandbyRulesTest {
   private void freezeBefore(String request) {
     two.copiers.requests.stopBefore(request);
     assertTrue(two.passUntil(20_000, () -> !two.copiers.requests.awaitsStop()), request);
+  }
+
+  /** The frozen copier then goes on. */
+  private void makeGapInHistory() {
+    for (long millis : List.of(0L, HOUR_MILLIS)) {
+      two.source.ask(control -> control.keyspaces().setHistory(0, millis));
+      two.source.pass(1_000);
+    }
+    two.source.ask(control -> control.keyspaces().setHistoryKeeps(0, HistoryKeeps.RENEWALS));
+    two.copiers.thaw();
   }
 
   private void addKeyOnlyToStandby() {

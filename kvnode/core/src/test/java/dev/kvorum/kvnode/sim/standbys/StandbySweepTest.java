@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.KeyspaceStep;
-import dev.kvorum.kvnode.meta.standby.Standby;
 import dev.kvorum.kvnode.sim.SimFailure;
+import dev.kvorum.kvnode.sim.world.EventQueue;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -100,9 +100,12 @@ class StandbySweepTest {
     two.await("the first copy ends", () -> two.standby().isPresent());
     two.source.pass(1_000);
     if (work == Work.ROUND) {
+      long before = two.state().committed().round();
       return () ->
-          two.copiers.requests.last().equals("a release")
-              && two.state().committed().round() > Standby.FIRST_ROUND;
+          two.state().committed().round() > before
+              && two.context.now()
+                  > two.target.timeOf(two.state().committed().latestMillis())
+                      + 200 * EventQueue.MILLI;
     }
     if (work == Work.SWITCH) {
       two.askSwitch();

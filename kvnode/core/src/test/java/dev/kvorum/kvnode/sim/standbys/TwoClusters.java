@@ -141,7 +141,12 @@ final class TwoClusters implements AutoCloseable {
         new Copiers(
             source,
             target,
-            new StandbyStart.Choices(engine, Optional.empty(), shards, replaces, Optional.empty()));
+            new StandbyStart.Choices(
+                engine,
+                Optional.empty(),
+                shards,
+                replaces,
+                Optional.of(sourceKeyspace).filter(_ -> target == source)));
     copiers.start();
   }
 

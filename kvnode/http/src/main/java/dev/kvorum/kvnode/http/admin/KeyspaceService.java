@@ -321,10 +321,10 @@ final class KeyspaceService {
 
   private Answer<KeyspaceInfo> undrop(String id, QueryParameters query) {
     Keyspace keyspace = known(state(), id);
-    if (keyspace.isRetired() && !query.flag("force")) {
+    if (keyspace.handover().isComplete() && !query.flag("force")) {
       return Answer.problem(
           ProblemType.CHANGE_REFUSED,
-          "It is retired, and a standby may serve in its place. If you open it, both take writes that the other lacks. Make sure that the standby is gone, and add --force (?force=true).");
+          "It was retired, and a standby may serve in its place. If you open it, both take writes that the other lacks. Make sure that the standby is gone, and add --force (?force=true).");
     }
     AdminRequestOutcome outcome =
         query.flag("replace") && keyspace.isDropped()

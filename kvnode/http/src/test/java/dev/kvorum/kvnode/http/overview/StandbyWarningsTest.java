@@ -111,7 +111,7 @@ class StandbyWarningsTest {
 
   private void follow(String name) {
     begin(name);
-    var positions = List.of(new StandbyCut.Position(HashRange.ALL, 5, 0));
+    var positions = List.of(new StandbyCut.Position(HashRange.ALL, 5, 0, 0));
     var cut = new StandbyCut(1, BEGUN, BEGUN, BEGUN, positions, StandbyCut.NONE.settings());
     apply(new CopierCommand.CommitRound(STANDBY, cut, COPIER, 0));
   }

@@ -113,6 +113,16 @@ class StandbysOverHttpTest {
   }
 
   @Test
+  void aRetiredKeyspaceThatWasDroppedOpensOnlyByForce() throws IOException {
+    servers.admin("PUT /admin/keyspaces/carts", "{}").assertSays(201, "\"id\":\"2\"");
+    send(new CopierCommand.Pause(2, 0, new Handover.Heir(new UUID(3, 4), 7, 1), NOW_MILLIS));
+    send(new CopierCommand.Retire(2, 1, NOW_MILLIS));
+    servers.admin("DELETE /admin/keyspaces/carts?confirm=carts").assertSays(200, "carts");
+    servers.admin("POST /admin/keyspaces/2/undrop").assertSays(409, "--force");
+    servers.admin("POST /admin/keyspaces/2/undrop?force=true").assertSays(200, "carts");
+  }
+
+  @Test
   void aSourceServesDuringItsPauseAndNotAfterItIsRetired() throws IOException {
     var heir = new Handover.Heir(new UUID(3, 4), 7, 1);
     send(new CopierCommand.Pause(Keyspace.FIRST, 0, heir, NOW_MILLIS));

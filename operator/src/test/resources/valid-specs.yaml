@@ -26,5 +26,5 @@ KVRestore:
 - {keyspace: default, into: other, prefix: a, overwrite: true, dryRun: true}
 - {replace: {clusterId: 0f6f5c2e-0000-4000-8000-000000000002, keyspaces: [{name: default, id: "1"}]}}
 KVStandby:
-- {cluster: kv, keyspace: default, source: {cluster: other}}
+- {cluster: kv, keyspace: orders, source: {cluster: other}}
 - {source: {cluster: null, admin: "https://a.example:9443"}}

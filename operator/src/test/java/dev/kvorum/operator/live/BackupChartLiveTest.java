@@ -54,7 +54,20 @@ class BackupChartLiveTest {
     Files.writeString(scratch.resolve("kubeconfig"), server.kubeconfig());
   }
 
+  /** For a CRD that the release lacks: Helm adopts none that it hasn't made. */
+  private void deleteCrd(String name) {
+    cluster
+        .client()
+        .apiextensions()
+        .v1()
+        .customResourceDefinitions()
+        .withName(name)
+        .withTimeout(Eventually.LONG.toSeconds(), TimeUnit.SECONDS)
+        .delete();
+  }
+
   private void install(ReleasedFiles release) throws Exception {
+    deleteCrd("kvstandbys.kvorum.dev");
     Path values = Files.writeString(scratch.resolve("values.yaml"), VALUES);
     Path chart = release.extract(scratch).resolve("helm/kvorum");
     done("install", "kvorum", chart.toString(), "--take-ownership", "--values", values.toString());
@@ -84,16 +97,8 @@ class BackupChartLiveTest {
   }
 
   @Test
-  void noUpgradeDeletesTheCronJobAndUserOfARelease(K3s.Server server) throws Exception {
-    // That release has no such CRD, and Helm adopts none that it hasn't made.
-    server
-        .client()
-        .apiextensions()
-        .v1()
-        .customResourceDefinitions()
-        .withName("kvrestores.kvorum.dev")
-        .withTimeout(Eventually.LONG.toSeconds(), TimeUnit.SECONDS)
-        .delete();
+  void noUpgradeDeletesTheCronJobAndUserOfARelease() throws Exception {
+    deleteCrd("kvrestores.kvorum.dev");
     install(ReleasedFiles.SECOND);
     Program.Answer early = helm("upgrade", "kvorum", CHART, "--reset-then-reuse-values");
     assertTrue(early.err().contains("would delete CronJob kv-backup"), early.err());

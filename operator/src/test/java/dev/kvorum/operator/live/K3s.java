@@ -110,12 +110,16 @@ final class K3s implements ExecutionCondition, BeforeAllCallback, ParameterResol
       installCrds(Path.of(".."));
     }
 
-    /** Installs the CRDs of the folder {@code manifests} in this folder. */
+    /**
+     * Installs the CRDs of the folder {@code manifests} in this folder. A release may lack some.
+     */
     void installCrds(Path project) {
       client
           .resourceList(
               CRDS.stream()
-                  .flatMap(each -> apply(project.resolve(each).toString()).stream())
+                  .map(project::resolve)
+                  .filter(Files::exists)
+                  .flatMap(each -> apply(each.toString()).stream())
                   .toList())
           .waitUntilCondition(K3s::isEstablished, Eventually.LONG.toSeconds(), TimeUnit.SECONDS);
     }

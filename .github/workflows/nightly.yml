@@ -47,6 +47,8 @@ jobs:
         uses: ./.github/actions/k3s
         with:
           release: ${{ matrix.kubernetes }}
+      - if: matrix.part == 'switch'
+        run: sudo apt-get install -y haproxy
       - if: matrix.part != 'power-loss'
         env:
           K3S_RELEASE: ${{ matrix.kubernetes }} # for the parts live and k3s, which start k3s in a container

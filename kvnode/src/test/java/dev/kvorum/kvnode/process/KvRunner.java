@@ -16,6 +16,10 @@ final class KvRunner {
             .and("KVORUM_ENDPOINTS", "127.0.0.1:" + cluster.clientPort(node));
   }
 
+  KvRunner(Typed typed) {
+    this.typed = typed;
+  }
+
   KvRunner in(byte[] input) {
     typed.in(input);
     return this;

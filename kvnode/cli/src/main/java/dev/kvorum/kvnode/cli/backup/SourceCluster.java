@@ -101,7 +101,8 @@ public final class SourceCluster implements AutoCloseable {
   }
 
   private static String withSourceNames(String text) {
-    return text.replaceAll("--admin or KVORUM_ADMIN|--admin", "--from")
+    return text.replace("--admin or KVORUM_ADMIN say ", "--from says ")
+        .replaceAll("--admin or KVORUM_ADMIN|--admin", "--from")
         .replaceAll("KVORUM_(?=CA|CERT|KEY|TLS_NAME|TOKEN)", PREFIX);
   }
 

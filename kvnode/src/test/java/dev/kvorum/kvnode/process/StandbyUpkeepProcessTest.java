@@ -1,0 +1,137 @@
+package dev.kvorum.kvnode.process;
+
+import static dev.kvorum.kvnode.process.StandbySite.assertHas;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import dev.kvorum.kvnode.process.StandbySite.Command;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restarts, backups and changes of the engine in real clusters that have a standby or a copy. */
+@Tag("process")
+@Tag("slow")
+@Timeout(900)
+class StandbyUpkeepProcessTest {
+
+  private static final String HISTORY = " --history 1h --history-keeps renewals";
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path folder;
+
+  @Test
+  void nodesRestartWithAStandbyAndWithARetiredDefault() throws Exception {
+    try (var a = filledSite("a");
+        var b = new StandbySite(folder.resolve("b"))) {
+      Command copier = b.follow("default" + a.from());
+      b.restart();
+      b.assertRefuses("default");
+      a.restart();
+      a.kv(0, "put after-restarts v");
+      String rows = a.rows("default");
+      b.awaitRound();
+      b.kv(0, "standby switch default");
+      copier.awaitExit(0);
+
+      a.restart();
+      b.restart();
+      a.assertRefuses("default");
+      assertEquals(rows, b.rows("default"));
+      b.kv(0, "put after-the-switch v");
+    }
+  }
+
+  @Test
+  void backupsLeaveOutStandbysAndRetiredKeyspaces() throws Exception {
+    try (var a = filledSite("a");
+        var b = new StandbySite(folder.resolve("b"))) {
+      Command copier = b.follow("default" + a.from());
+      String to = "backup create --to " + folder.resolve("nothing");
+      assertHas("left out: default (retired)", b.kv(0, to).out());
+      assertHas("is retired", b.kv(1, to + " --keyspace default").err());
+      for (StandbySite site : new StandbySite[] {a, b}) {
+        site.kv(0, "keyspaces create other" + HISTORY);
+        site.kv(0, "put --keyspace other k v");
+      }
+      assertEquals("default other", backUp(a, "of-a"));
+      assertEquals("other", backUp(b, "of-b"));
+
+      b.kv(0, "standby switch default");
+      copier.awaitExit(0);
+      assertEquals("other", backUp(a, "of-a"));
+      assertEquals("default other", backUp(b, "of-b"));
+      b.kv(
+          0,
+          "backup restore latest --keyspace default --as restored --in " + folder.resolve("of-b"));
+      assertEquals(b.rows("default"), b.rows("restored"));
+    }
+  }
+
+  @Test
+  void aStandbyInTheSameClusterChangesTheEngineUnderAClient() throws Exception {
+    try (var site = filledSite("a")) {
+      Command copier = site.follow("default --engine lmdb");
+      Command switching = site.start("standby switch default");
+      int adds = 0;
+      while (switching.process().isAlive()) {
+        assertEquals(++adds + "\n", site.kv(0, "add counter 1 --timeout 60s").out());
+      }
+      switching.awaitExit(0);
+      copier.awaitExit(0);
+      assertEquals(++adds + "\n", site.kv(0, "add counter 1").out());
+      assertEquals(
+          "lmdb", site.cluster.admin(0, "GET", "/admin/keyspaces/default").path("engine").asText());
+
+      copier = site.follow("default --engine rocksdb");
+      site.kv(0, "standby switch default");
+      copier.awaitExit(0);
+      assertEquals(++adds + "\n", site.kv(0, "add counter 1").out());
+    }
+  }
+
+  @Test
+  void aKilledCopyLeavesNothingBehind() throws Exception {
+    try (var a = filledSite("a");
+        var b = new StandbySite(folder.resolve("b"))) {
+      a.kv(0, "bench fill --keys 5000 --value 8192");
+      Command copy = b.start("keyspaces copy default --as copy" + a.from());
+      ProcessCluster.await("the copy has begun", () -> hasCopy(b));
+      copy.kill();
+      assertEquals(503, b.send("GET", "/kv/copy/bench-0000000001").status());
+
+      ProcessCluster.await("the unfinished copy is deleted", () -> !hasCopy(b));
+      assertFalse(b.kv(0, "shards list").out().contains("copy"));
+      // The source refuses a second cut while it keeps the first.
+      b.kv(0, "keyspaces copy default --as copy" + a.from());
+      assertHas(
+          "bench-0000004999", b.kv(0, "scan --keyspace copy --prefix bench-0000004999").out());
+    }
+  }
+
+  private static boolean hasCopy(StandbySite site) {
+    return site.cluster.admin(0, "GET", "/admin/keyspaces").findValuesAsText("name").stream()
+        .anyMatch(name -> name.startsWith("copy"));
+  }
+
+  /** Returns the names of the keyspaces in the backup. */
+  private String backUp(StandbySite site, String name) {
+    var backup = site.json("backup create --json --to " + folder.resolve(name));
+    return String.join(" ", backup.required("keyspaces").findValuesAsText("name"));
+  }
+
+  private StandbySite filledSite(String name) throws Exception {
+    var site = new StandbySite(folder.resolve(name));
+    try {
+      site.kv(0, "keyspaces set default" + HISTORY);
+      site.kv(0, "bench fill --keys 500");
+      return site;
+    } catch (RuntimeException | AssertionError e) {
+      site.close();
+      throw e;
+    }
+  }
+}

@@ -1,8 +1,9 @@
-// The load of bench/run large.
+// The load of bench/run large and bench/run standby.
 //
 //	large fill   URLS KEYS BYTES        writes all keys, and repeats a put that fails
 //	large steady URLS KEYS BYTES RATE   RATE puts and as many gets a second, of which none is repeated. For each line of its input it
 //	                                    prints, as JSON, what they have met since the last one. It ends with its input
+//	large retrying URLS KEYS BYTES RATE   as steady, through the Go client, which repeats a request until its timeout
 package main
 
 import (
@@ -21,13 +22,18 @@ import (
 
 func main() {
 	if len(os.Args) < 5 {
-		log.Fatal("usage: large fill|steady URLS KEYS BYTES [RATE]")
+		log.Fatal("usage: large fill|steady|retrying URLS KEYS BYTES [RATE]")
 	}
 	keyspace := newStore(strings.Split(os.Args[2], ","), number(3), number(4))
-	if os.Args[1] == "fill" {
+	switch os.Args[1] {
+	case "fill":
 		fill(keyspace)
-	} else {
-		steady(keyspace, number(5))
+	case "steady":
+		steady(keyspace.keys, number(5), keyspace.put, keyspace.get)
+	case "retrying":
+		steady(keyspace.keys, number(5), retryingCalls(keyspace)...)
+	default:
+		log.Fatalf("there is no load '%s'", os.Args[1])
 	}
 }
 
@@ -94,16 +100,16 @@ func (t *tally) report() map[string]any {
 	return map[string]any{"p99": millis(99), "longest": millis(100), "failed": failed}
 }
 
-func steady(keyspace store, rate int) {
+func steady(keys, rate int, requests ...func(key int) string) {
 	met := &tally{failed: map[string]int{}}
 	go func() {
 		underWay := make(chan struct{}, 1000)
 		for range time.Tick(time.Second / time.Duration(rate)) {
-			for _, request := range []func(int) string{keyspace.put, keyspace.get} {
+			for _, request := range requests {
 				underWay <- struct{}{}
 				go func() {
 					begun := time.Now()
-					failure := request(rand.IntN(keyspace.keys))
+					failure := request(rand.IntN(keys))
 					met.add(time.Since(begun), failure)
 					<-underWay
 				}()

@@ -9,9 +9,10 @@ missing_for() {
     lint | clients | other-clients) has go npm && has_python || echo 'Go, Node.js and Python with venv' ;;
     neighbours) has go gcc npm && has_python || echo 'Go, gcc, Node.js, and Python with venv' ;;
     cluster-clients) has go gcc npm && has_python && can_build_uwsgi || echo 'Go, gcc, Node.js, Python with venv, and python3.14 with venv and its headers' ;;
+    switch) PATH=$PATH:/usr/sbin has go npm haproxy && has_python || echo 'Go, Node.js, Python with venv, and haproxy' ;;
     java-17) [ -n "$(java_17)" ] || echo 'a Java 17 in /usr/lib/jvm or JAVA_HOME_17_X64' ;;
     backup-drill | process-backups) has minio || has micromamba || echo 'minio, or micromamba to fetch it' ;;
-    long-storage | process-faults | process-damage | process-dates | process-files) has gcc || echo 'gcc' ;;
+    long-storage | process-faults | process-damage | process-dates | process-files | process-standbys) has gcc || echo 'gcc' ;;
     power-loss) [ "$EUID" = 0 ] && [ -e /dev/loop-control ] && has mkfs.ext4 mkfs.xfs xfs_io || echo 'root, loop devices, e2fsprogs and xfsprogs' ;;
     surroundings) [ "$EUID" = 0 ] && has unshare setpriv prlimit ip || echo 'root, util-linux and iproute2' ;;
     systemd) [ "$EUID" = 0 ] && has podman debootstrap unshare ip || echo 'root, Podman, debootstrap and iproute2' ;;

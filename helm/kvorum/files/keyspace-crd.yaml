@@ -58,7 +58,8 @@ spec:
                 - "Retain"
                 type: "string"
               engine:
-                description: "Can't be changed; without: that of the cluster."
+                description: "Only a standby or a copy changes it; without: that of\
+                  \ the cluster."
                 enum:
                 - "leveldb"
                 - "lmdb"

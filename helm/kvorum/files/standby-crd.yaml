@@ -228,7 +228,7 @@ spec:
                   \ absent during the first copy and after the promotion."
                 type: "string"
               id:
-                description: "Of the standby, for spec.action; it is never reused."
+                description: "Of the standby, for spec.action."
                 type: "string"
               jobName:
                 description: "The Job of the copier; kubectl logs shows its output."
@@ -237,6 +237,10 @@ spec:
                 description: "The age of that moment when the operator last looked."
                 format: "int64"
                 type: "integer"
+              lapsedAction:
+                description: "An action that named no standby, or one without a complete\
+                  \ copy. It is not carried out later."
+                type: "string"
               observedGeneration:
                 description: "The generation of the spec that this status is about."
                 format: "int64"

@@ -86,7 +86,8 @@ public record KVKeyspaceSpec(
     @JsonPropertyDescription(
             "Can't be changed; without: raft. In leaderless, shards can't be either.")
         KeyspaceMode mode,
-    @JsonPropertyDescription("Can't be changed; without: that of the cluster.") Engine engine,
+    @JsonPropertyDescription("Only a standby or a copy changes it; without: that of the cluster.")
+        Engine engine,
     @JsonPropertyDescription(
             "Odd; without: that of the cluster at first. In leaderless it can't be changed. The KVCluster sets that of default.")
         Integer replicationFactor,

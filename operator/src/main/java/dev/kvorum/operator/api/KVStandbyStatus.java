@@ -15,7 +15,7 @@ public record KVStandbyStatus(
         String phase,
     @JsonPropertyDescription("Accepted, Ready and Promoted; their message has the cause.")
         List<Condition> conditions,
-    @JsonPropertyDescription("Of the standby, for spec.action; it is never reused.") String id,
+    @JsonPropertyDescription("Of the standby, for spec.action.") String id,
     @JsonPropertyDescription(
             "Of earlier standbys with the same name, which stay until kv standby delete.")
         List<String> olderIds,
@@ -27,5 +27,8 @@ public record KVStandbyStatus(
     @JsonPropertyDescription("The Job of the copier; kubectl logs shows its output.")
         String jobName,
     @JsonPropertyDescription("The id of the last action CopyAgain that was carried out.")
-        String copiedAgain)
+        String copiedAgain,
+    @JsonPropertyDescription(
+            "An action that named no standby, or one without a complete copy. It is not carried out later.")
+        String lapsedAction)
     implements HasConditions {}

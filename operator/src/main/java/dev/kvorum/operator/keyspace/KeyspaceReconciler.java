@@ -145,13 +145,14 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
           "ClusterMissing", "there is no KVCluster " + keyspace.getSpec().cluster());
     }
     try {
-      return settled(cluster.get(), DesiredKeyspace.of(keyspace));
+      return settled(cluster.get(), keyspace);
     } catch (IOException e) {
       return KeyspaceState.waiting("NoNodeAnswers", String.valueOf(e.getMessage()));
     }
   }
 
-  private KeyspaceState settled(KVCluster cluster, DesiredKeyspace desired) throws IOException {
+  private KeyspaceState settled(KVCluster cluster, KVKeyspace resource) throws IOException {
+    DesiredKeyspace desired = DesiredKeyspace.of(resource);
     AdminResponse<KeyspaceInfo> current =
         nodes.ask(cluster, AdminRoutes.KEYSPACE.of(desired.name()));
     if (!current.isSuccess() && current.status() != NOT_FOUND) {
@@ -160,7 +161,9 @@ public final class KeyspaceReconciler implements Reconciler<KVKeyspace> {
     Optional<KeyspaceInfo> found =
         current.isSuccess() ? Optional.of(current.value()) : Optional.empty();
     Optional<KeyspaceState> untouchable =
-        found.isPresent() ? KeyspaceState.handedOver(found.get()) : reserved(cluster, desired);
+        found.isPresent()
+            ? KeyspaceState.handedOver(found.get())
+            : reserved(cluster, desired).or(() -> KeyspaceState.afterStandby(resource));
     if (untouchable.isPresent()) {
       return untouchable.get();
     }

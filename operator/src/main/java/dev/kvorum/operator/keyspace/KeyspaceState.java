@@ -33,6 +33,7 @@ record KeyspaceState(
   private static final String CHANGING = "Changing";
   private static final String RETIRED = "Retired";
   private static final String STANDBY = "Standby";
+  private static final String STANDBY_DELETED = "StandbyDeleted";
 
   static KeyspaceState refused(String reason, String message) {
     return new KeyspaceState(false, false, reason, message, Optional.empty());
@@ -67,6 +68,18 @@ record KeyspaceState(
         STANDBY,
         "standby %s is to get the keyspace's name: the spec applies when it is promoted"
             .formatted(standby.id()));
+  }
+
+  /** An empty keyspace in place of a deleted standby would serve beside that standby's source. */
+  static Optional<KeyspaceState> afterStandby(KVKeyspace resource) {
+    return HasConditions.find(resource.getStatus(), "Ready")
+        .filter(
+            ready -> ready.getReason().equals(STANDBY) || ready.getReason().equals(STANDBY_DELETED))
+        .map(
+            _ ->
+                waiting(
+                    STANDBY_DELETED,
+                    "the standby of this name was deleted, and its source may still serve: to make an empty keyspace here, delete this resource and apply it again"));
   }
 
   static KeyspaceState of(AdminResponse<KeyspaceInfo> response) {

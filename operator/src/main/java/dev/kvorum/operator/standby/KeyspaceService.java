@@ -46,12 +46,12 @@ record KeyspaceService(KubernetesClient client, KVStandby resource, List<KVClust
     }
     try {
       Service found = Optional.ofNullable(service().get()).orElseGet(() -> create(serving));
-      return resource.keyspace().equals(found.getMetadata().getLabels().get(KEYSPACE_LABEL))
+      return isOwn(found)
           ? Optional.empty()
           : Optional.of(
               new Cause(
                   "ServiceNameTaken",
-                  "Service %s exists and is not that of the keyspace %s, so it is left unchanged: choose another serviceName"
+                  "Service %s exists and is not that of the keyspace %s in these clusters, so it is left unchanged: choose another serviceName"
                       .formatted(found.getMetadata().getName(), resource.keyspace())));
     } catch (KubernetesClientException e) {
       if (!ApiErrors.isRefusal(e)) {
@@ -73,6 +73,14 @@ record KeyspaceService(KubernetesClient client, KVStandby resource, List<KVClust
       service().patch(PatchContext.of(PatchType.JSON_MERGE), Serialization.asJson(patch));
     }
     return problem;
+  }
+
+  /** Other clusters of the namespace may have a keyspace of the same name. */
+  private boolean isOwn(Service found) {
+    String selected = found.getSpec().getSelector().getOrDefault(ObjectNames.CLUSTER_LABEL, "");
+    return resource.keyspace().equals(found.getMetadata().getLabels().get(KEYSPACE_LABEL))
+        && (selected.equals(resource.getSpec().cluster())
+            || selected.equals(resource.getSpec().source().cluster()));
   }
 
   private Service create(KVCluster serving) {

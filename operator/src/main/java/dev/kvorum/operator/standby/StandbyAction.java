@@ -4,6 +4,7 @@ import dev.kvorum.client.admin.AdminRequest;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.StandbyInfo;
 import dev.kvorum.operator.api.KVCluster;
+import dev.kvorum.operator.api.KVStandby;
 import dev.kvorum.operator.api.KVStandbySpec.Action;
 import dev.kvorum.operator.api.KVStandbyStatus;
 import dev.kvorum.operator.observe.AdminResponse;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +21,9 @@ import java.util.stream.Stream;
  * repeated after a restart of the operator, or when the resource is applied again.
  */
 record StandbyAction(ClusterNodes nodes, KVCluster cluster, OwnStandbys standbys) {
+
+  private static final String UNKNOWN_ID = "UnknownId";
+  private static final String LAPSED = "ActionLapsed";
 
   /** The result of one look at the action. */
   sealed interface Outcome {
@@ -38,7 +43,9 @@ record StandbyAction(ClusterNodes nodes, KVCluster cluster, OwnStandbys standbys
         Optional.ofNullable(standbys.resource().getStatus()).map(KVStandbyStatus::copiedAgain);
     Optional<String> asked =
         action()
-            .filter(action -> action.type() == Action.Type.COPY_AGAIN)
+            .filter(
+                action ->
+                    action.type() == Action.Type.COPY_AGAIN && !hasLapsed(standbys.resource()))
             .flatMap(action -> standbys.waitingWithId(action.id().toString()))
             .map(StandbyInfo::id);
     return Stream.concat(recorded.stream(), asked.stream())
@@ -60,18 +67,60 @@ record StandbyAction(ClusterNodes nodes, KVCluster cluster, OwnStandbys standbys
     Optional<StandbyInfo> standby = standbys.waitingWithId(id);
     if (standby.isEmpty()) {
       return refused(
-          "UnknownId",
+          UNKNOWN_ID,
           "the action names the standby %s, which this cluster doesn't have for that keyspace: remove the action, or take the id from the status"
+              .formatted(id));
+    }
+    if (hasLapsed(standbys.resource()) || forcesPromotion() && isIncomplete(standby.get())) {
+      return refused(
+          LAPSED,
+          "the action was set before standby %s had a complete copy, and is not carried out: if you still want it, remove it and set it again"
               .formatted(id));
     }
     return switch (action.type()) {
       case SWITCH -> askSwitch(standby.get(), action, obstacle);
+      // The Service moves only for a standby that the status has had before its promotion.
       case FORCE_PROMOTE ->
-          send(
-              AdminRoutes.PROMOTE_STANDBY.of(id).withParameter("force", true),
-              StandbyPhase.PROMOTING);
+          standbys.isInStatus(standby.get())
+              ? send(
+                  AdminRoutes.PROMOTE_STANDBY.of(id).withParameter("force", true),
+                  StandbyPhase.PROMOTING)
+              : new Outcome.Nothing();
       case COPY_AGAIN -> new Outcome.Nothing(); // a later standby was copied again since
     };
+  }
+
+  boolean forcesPromotion() {
+    return action().filter(action -> action.type() == Action.Type.FORCE_PROMOTE).isPresent();
+  }
+
+  private static boolean isIncomplete(StandbyInfo standby) {
+    return StandbyPhase.of(standby) == StandbyPhase.COPYING || standby.dataAtMillis().isEmpty();
+  }
+
+  /**
+   * The value of {@code status.lapsedAction}. A cluster that is made anew gives out the same ids
+   * again, and only a live source completes a first copy. So an action that waited for its standby
+   * would promote it beside a healthy source.
+   */
+  static Optional<String> lapsed(KVStandby resource, Optional<Cause> refusal) {
+    boolean lapsesNow =
+        refusal.map(Cause::reason).filter(Set.of(UNKNOWN_ID, LAPSED)::contains).isPresent();
+    return lapsesNow || hasLapsed(resource) ? textOfAction(resource) : Optional.empty();
+  }
+
+  private static boolean hasLapsed(KVStandby resource) {
+    Optional<String> recorded =
+        Optional.ofNullable(resource.getStatus()).map(KVStandbyStatus::lapsedAction);
+    return recorded.isPresent() && recorded.equals(textOfAction(resource));
+  }
+
+  /** An unreadable spec counts as unchanged. */
+  private static Optional<String> textOfAction(KVStandby resource) {
+    return resource.specProblem().isPresent()
+        ? Optional.ofNullable(resource.getStatus()).map(KVStandbyStatus::lapsedAction)
+        : Optional.ofNullable(resource.getSpec().action())
+            .map(action -> action.type() + " " + action.id());
   }
 
   private Outcome askSwitch(StandbyInfo standby, Action action, Optional<Cause> obstacle)

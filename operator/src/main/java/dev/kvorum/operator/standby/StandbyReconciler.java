@@ -159,6 +159,15 @@ public final class StandbyReconciler implements Reconciler<KVStandby> {
       return promoted(standbys, service, cluster);
     }
     var action = new StandbyAction(nodes, cluster, standbys);
+    // A forced promotion must not depend on the copier's Job, which Kubernetes may fail to make in
+    // a disaster.
+    Optional<StandbyAction.Outcome> forced =
+        action.forcesPromotion()
+            ? Optional.of(action.carryOut(Optional.empty()))
+            : Optional.empty();
+    if (forced.orElse(null) instanceof StandbyAction.Outcome.Sent(StandbyPhase next)) {
+      return StandbyState.afterAction(standbys, next).withSpec(Optional.empty(), action.again());
+    }
     CopierState copier =
         new Copier(client, nodes, resource).keep(cluster, source, standbys, action.again());
     if (copier instanceof CopierState.Finished && standbys.anyPromoted().isPresent()) {
@@ -168,12 +177,14 @@ public final class StandbyReconciler implements Reconciler<KVStandby> {
     Optional<Cause> unmet =
         source.filter(_ -> standbys.newest().isPresent()).flatMap(service::createFor);
     StandbyState state = StandbyState.of(standbys, copier);
-    return switch (action.carryOut(copier.absence().or(() -> unmet))) {
+    return switch (forced.isPresent()
+        ? forced.get()
+        : action.carryOut(copier.absence().or(() -> unmet))) {
       case StandbyAction.Outcome.Nothing _ -> state.withSpec(unmet, action.again());
       case StandbyAction.Outcome.Refused(Cause cause) ->
           state.withSpec(Optional.of(cause), action.again());
       case StandbyAction.Outcome.Sent(StandbyPhase next) ->
-          state.afterAction(next).withSpec(unmet, action.again());
+          StandbyState.afterAction(standbys, next).withSpec(unmet, action.again());
     };
   }
 

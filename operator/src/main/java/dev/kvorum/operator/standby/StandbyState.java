@@ -124,9 +124,9 @@ record StandbyState(
                 advice));
   }
 
-  StandbyState afterAction(StandbyPhase next) {
+  static StandbyState afterAction(OwnStandbys standbys, StandbyPhase next) {
     return new StandbyState(
-        next, new Cause(next.text(), "the nodes carry out the action"), standbys);
+        next, new Cause(next.text(), "the nodes carry out the action"), standbys.waiting());
   }
 
   StandbyState withSpec(Optional<Cause> refused, Optional<String> copiedAgain) {
@@ -181,7 +181,8 @@ record StandbyState(
             .orElse(null),
         newest.flatMap(StandbyInfo::lagMillis).map(lag -> Math.ceilDiv(lag, 1000L)).orElse(null),
         isPromoted ? null : CopierJob.name(resource),
-        again.or(() -> before.map(KVStandbyStatus::copiedAgain)).orElse(null));
+        again.or(() -> before.map(KVStandbyStatus::copiedAgain)).orElse(null),
+        StandbyAction.lapsed(resource, refusal).orElse(null));
   }
 
   /** The status of a promoted resource, for its present spec. Health checks wait for that. */
@@ -199,7 +200,8 @@ record StandbyState(
         null,
         null,
         null,
-        last.copiedAgain());
+        last.copiedAgain(),
+        null);
   }
 
   private static Optional<String> dataTime(StandbyInfo standby) {

@@ -257,6 +257,11 @@ class KeyspaceReconcilerTest {
     assertEquals("Standby", cluster.apply("carts", "").at("/conditions/1/reason").asText());
     assertFalse(cluster.has("/admin/keyspaces/carts"));
     assertEquals("Active", cluster.apply("cart", "").at("/conditions/1/reason").asText());
+
+    cluster.setPhase("carts+2", "dropped");
+    cluster.apply("carts", "");
+    assertEquals("StandbyDeleted", cluster.apply("carts", "").at("/conditions/1/reason").asText());
+    assertFalse(cluster.has("/admin/keyspaces/carts"));
   }
 
   private void assertDeletionKeeps(String resource) throws Exception {

@@ -179,13 +179,51 @@ class StandbyReconcilerTest {
     client.resource(source).delete();
     assertEquals("Stalled False SourceMissing", readiness(apply("")));
     cluster.standbys().set(7, "copying");
-    assertEquals("ActionRefused", refusal(apply(FORCE)));
-
+    assertEquals("ActionLapsed", refusal(apply(FORCE)));
     cluster.standbys().set(7, "stalled");
+    assertEquals("ActionLapsed", refusal(apply(FORCE)));
+    assertEquals(List.of(), cluster.changes());
+    apply("");
     apply(FORCE);
     assertEquals("force=true", cluster.lastQuery());
     assertEquals("Promoted True Forced", readiness(apply(FORCE)));
     assertEquals("kv", selectedCluster());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Switch", "ForcePromote"})
+  void anOldManifestDoesNothingInANewClusterThatGivesOutTheSameId(String type) throws Exception {
+    String action = "action: {type: %s, id: 7}".formatted(type);
+    apply(action);
+    copierRuns();
+    cluster.standbys().set(7, "following");
+    apply(action);
+    assertEquals("ActionLapsed", refusal(apply(action)));
+    assertEquals(List.of(), cluster.changes());
+  }
+
+  @Test
+  void aNewResourceThatForcesThePromotionMovesTheService() throws Exception {
+    cluster.standbys().set(7, "stalled");
+    assertEquals("7", apply(FORCE).path("id").asText());
+    assertEquals(List.of(), cluster.changes());
+    client.resources(Job.class).inNamespace("shop").delete();
+    apply(FORCE);
+    assertEquals(List.of(), jobs());
+    assertEquals("Promoted True Forced", readiness(apply(FORCE)));
+    assertEquals("kv", selectedCluster());
+  }
+
+  @Test
+  void theServiceOfOtherClustersWithTheSameKeyspaceIsLeftAlone() throws Exception {
+    follow();
+    service()
+        .edit(
+            found ->
+                found.edit().editSpec().withSelector(ObjectNames.selector("x")).endSpec().build());
+    apply(FORCE);
+    assertEquals("ServiceNameTaken", refusal(apply(FORCE)));
+    assertEquals("x", selectedCluster());
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.kvorum.kvnode.process.StandbySite.Command;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -120,7 +121,9 @@ class StandbyUpkeepProcessTest {
   /** Returns the names of the keyspaces in the backup. */
   private String backUp(StandbySite site, String name) {
     var backup = site.json("backup create --json --to " + folder.resolve(name));
-    return String.join(" ", backup.required("keyspaces").findValuesAsText("name"));
+    var names = new ArrayList<String>();
+    backup.required("keyspaces").forEach(each -> names.add(each.asText()));
+    return String.join(" ", names);
   }
 
   private StandbySite filledSite(String name) throws Exception {

@@ -8,7 +8,7 @@ import java.util.Optional;
  * @param id that of its keyspace
  * @param name that it gets when it is promoted
  * @param phase {@code copying}, {@code following}, {@code switching}, {@code stalled}, {@code
- *     stopped}, {@code promoting}, or after the promotion {@code switched} or {@code forced}
+ *     stopped}, {@code promoting}, or after the promotion "switched" or "forced"
  * @param dataAtMillis the moment of the source that it has, by the source's date; empty during the
  *     first copy
  * @param lagMillis at least the age of that moment; empty during the first copy and after the

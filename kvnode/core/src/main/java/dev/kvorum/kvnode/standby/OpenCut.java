@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import dev.kvorum.kvnode.shard.route.Parallel;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
@@ -25,17 +26,42 @@ final class OpenCut implements AutoCloseable {
   /** Each holds a page, so the copier's memory is the same for all keyspaces and lags. */
   private static final int READERS = 6;
 
+  /**
+   * For a cut whose failure would end the copier. After the failed cut of a round, another round
+   * follows.
+   */
+  static final int PATIENT = 5;
+
+  private static final Duration BETWEEN_ATTEMPTS = Duration.ofSeconds(3);
+
   private final Link link;
   private final Site site;
   private final Cut cut;
   private final AtomicLong renewedNanos;
   private volatile boolean isClosed;
 
-  OpenCut(Link link, Site site, long keyspace) {
+  /**
+   * @param attempts to make the cut, each of which a busy node or an election can make fail
+   */
+  OpenCut(Link link, Site site, long keyspace, int attempts) {
     this.link = link;
     this.site = site;
-    cut = site.cut(keyspace);
+    cut = make(keyspace, attempts);
     renewedNanos = new AtomicLong(link.clock().nanos());
+  }
+
+  private Cut make(long keyspace, int attempts) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return site.cut(keyspace);
+      } catch (SiteException e) {
+        if (attempt == attempts) {
+          throw e;
+        }
+        link.log().accept("trying again: " + Link.asProblem(String.valueOf(e.getMessage())));
+        link.clock().sleepNanos(this, BETWEEN_ATTEMPTS.toNanos());
+      }
+    }
   }
 
   Cut cut() {

@@ -3,6 +3,7 @@ package dev.kvorum.kvnode.standby;
 import dev.kvorum.kvnode.control.RestoreCheck;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.shards.ShardSettings;
+import dev.kvorum.kvnode.meta.standby.Standby;
 import dev.kvorum.kvnode.meta.standby.StandbyCut;
 import dev.kvorum.kvnode.meta.standby.StandbySource;
 import java.util.List;
@@ -18,7 +19,12 @@ record SourceCut(OpenCut rows, StandbyCut moment) implements AutoCloseable {
   static SourceCut make(
       Link link, StandbySource identity, Keyspace source, long round, StandbyCut before) {
     long earliestMillis = link.targetState().nowMillis();
-    var rows = new OpenCut(link, link.source(), identity.keyspace());
+    var rows =
+        new OpenCut(
+            link,
+            link.source(),
+            identity.keyspace(),
+            round == Standby.FIRST_ROUND ? OpenCut.PATIENT : 1);
     try {
       long latestMillis = Math.max(earliestMillis, link.targetState().nowMillis());
       long atMillis = rows.cut().atMillis();

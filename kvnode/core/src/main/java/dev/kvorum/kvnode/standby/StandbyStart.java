@@ -248,7 +248,7 @@ public final class StandbyStart {
     if (choices.replaces().equals(Optional.of(holder.id()))) {
       return true;
     }
-    try (var cut = new OpenCut(link, link.target(), holder.id())) {
+    try (var cut = new OpenCut(link, link.target(), holder.id(), OpenCut.PATIENT)) {
       return cut.keyspace().shards().stream().allMatch(shard -> shard.stampMillis() == 0);
     }
   }

@@ -67,7 +67,7 @@ final class SumComparison implements AutoCloseable {
   void begin(SourceCut source, long standby) {
     OpenCut own;
     try {
-      own = new OpenCut(link, link.target(), standby);
+      own = new OpenCut(link, link.target(), standby, 1);
     } catch (SiteException e) {
       source.close();
       throw e;

@@ -1,14 +1,12 @@
 package dev.kvorum.kvnode.sim.standbys;
 
 import static dev.kvorum.kvnode.shard.machine.ScriptedLog.bytes;
-import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static dev.kvorum.kvnode.sim.world.EventQueue.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.kvorum.client.admin.StandbyInfo;
 import dev.kvorum.kvnode.control.AdminRequestOutcome;
 import dev.kvorum.kvnode.control.ClusterControl;
 import dev.kvorum.kvnode.control.KeyspaceRequests;
@@ -16,7 +14,6 @@ import dev.kvorum.kvnode.control.RestoreRequests;
 import dev.kvorum.kvnode.control.StandbyRequests;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.engine.KeyRange;
-import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.CopierCommand;
 import dev.kvorum.kvnode.meta.Keyspace;
@@ -44,8 +41,6 @@ import dev.kvorum.kvnode.shard.machine.query.WatchedChanges;
 import dev.kvorum.kvnode.shard.machine.result.ChangesResult;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.shard.machine.result.WatchPosition;
-import dev.kvorum.kvnode.sim.checkers.TransactionHistory;
-import dev.kvorum.kvnode.sim.world.SimFaults;
 import dev.kvorum.kvnode.standby.StandbyStart;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,43 +49,20 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The safety rules of standbys, each at the moment that tries it. Applications run all the time,
  * and each promotion is checked against their {@link Ledger}.
  */
 @Tag("gate")
-class StandbyRulesTest {
+class StandbyRulesTest extends DirectedStandby {
   private static final long HOUR_MILLIS = 3_600_000;
-  private static final String KEY = TransactionHistory.PREFIX + "-other";
 
   private static final KeyspaceRequests.Plan KEYSPACE =
       new KeyspaceRequests.Plan(
           EngineKind.MEMORY, 3, 1, 0, HOUR_MILLIS, HistoryKeeps.RENEWALS, 0, KeyspaceMode.RAFT);
-
-  private TwoClusters two;
-
-  @AfterEach
-  void close() {
-    two.close();
-  }
-
-  private void start(long aheadMillis) {
-    two = TwoClusters.calm(EngineKind.MEMORY, EngineKind.MEMORY, aheadMillis);
-    two.start();
-  }
-
-  private void follow() {
-    start(0);
-    two.follow();
-    two.awaitRound();
-  }
 
   @Test
   void ruleF1_aRoundThatIsNotCommittedChangesNothing() {
@@ -475,18 +447,6 @@ class StandbyRulesTest {
   }
 
   @Test
-  void aCopierThatStartsAfterASwitchInOneClusterMakesNoNewStandby() {
-    start(0);
-    two.follow(two.source, Optional.empty(), Optional.of(3));
-    two.awaitRound();
-    two.completeSwitch();
-    var again = new Copiers(two.source, two.source, StandbyStart.Choices.NONE);
-    again.start();
-    two.source.pass(3_000);
-    assertEquals(List.of("promoted " + two.source.holder().id()), again.said());
-  }
-
-  @Test
   void ruleF13_noKeyEndsEarlyWhenTheDateIsCorrected() {
     follow();
     two.source.write(ScriptedLog.put(KEY, "v", HOUR_MILLIS));
@@ -496,86 +456,6 @@ class StandbyRulesTest {
     two.awaitRound();
     two.completeSwitch();
     assertInstanceOf(Outcome.Found.class, two.source.read(KEY));
-  }
-
-  @Tag("slow")
-  @ParameterizedTest
-  @ValueSource(strings = {"dead", "full", "hanging"})
-  void aSickStandbyDelaysNoWriteOfTheSourceAndCatchesUp(String sickness) {
-    follow();
-    List<SimFaults> disks = two.target.nodes.stream().map(node -> node.disk().faults()).toList();
-    switch (sickness) {
-      case "dead" -> two.target.switchOff();
-      case "full" ->
-          two.target.nodes.forEach(
-              node -> node.disk().faults().limitCapacity(node.disk().usedBytes()));
-      default -> disks.forEach(SimFaults::hang);
-    }
-    for (int i = 0; i < 64; i++) {
-      long begun = two.context.now();
-      assertInstanceOf(Outcome.Added.class, two.source.write(ScriptedLog.add(KEY, 1)));
-      assertTrue(two.context.now() - begun < 200 * MILLI);
-      two.source.pass(500);
-    }
-    assertEquals("stalled", status().phase());
-
-    disks.forEach(disk -> disk.limitCapacity(Long.MAX_VALUE));
-    disks.stream().filter(_ -> sickness.equals("hanging")).forEach(SimFaults::endHang);
-    two.target.switchOn();
-    two.awaitRound();
-    two.completeSwitch();
-  }
-
-  @Test
-  void aSourceAboveItsQuotaIsCopiedWholeAndPassesItsQuotaForEachReplicaOn() {
-    start(0);
-    two.target.ask(control -> control.keyspaces().setReplicationFactor(0, 1));
-    two.follow();
-    two.awaitRound();
-    two.endApplications();
-    two.source.write(ScriptedLog.put(KEY, "v".repeat(2_000)));
-    two.source.ask(control -> control.keyspaces().setQuota(0, 900));
-    two.await("the source is full", () -> two.source.holder().full());
-    two.completeSwitch();
-    assertInstanceOf(Outcome.Found.class, two.source.read(KEY));
-    assertEquals(300, two.source.holder().quotaBytes());
-    two.await("the promoted keyspace is full", () -> two.source.holder().full());
-  }
-
-  @Test
-  void aSourceOfTheLastReleaseIsRefusedBeforeAnythingChanges() {
-    two = TwoClusters.calm(EngineKind.MEMORY, EngineKind.MEMORY, 0);
-    two.killApplications();
-    two.source.nodes.forEach(node -> node.install(FeatureLevel.STANDBYS - 1));
-    two.source.nemesis.begin();
-    two.source.endFaults();
-    two.target.start();
-    List<Keyspace> before = two.target.map().keyspaces();
-    two.follow();
-    two.await("the copier says why", () -> hasSaid("the source's cluster has feature level 7"));
-    assertEquals(before, two.target.map().keyspaces());
-  }
-
-  @Tag("slow")
-  @ParameterizedTest
-  @CsvSource({"ROCKSDB,LMDB", "LEVELDB,MEMORY"})
-  void aKeyspaceMovesToAnotherEngineAndBack(EngineKind first, EngineKind second) {
-    two = TwoClusters.calm(first, second, 0);
-    two.start();
-    for (EngineKind engine : List.of(second, first)) {
-      two.useBothSides();
-      two.follow();
-      two.awaitRound();
-      two.completeSwitch();
-      assertEquals(engine, two.source.holder().engine());
-      two.heal();
-      two.beginApplications();
-    }
-  }
-
-  private void freezeBefore(String request) {
-    two.copiers.requests.stopBefore(request);
-    assertTrue(two.passUntil(20_000, () -> !two.copiers.requests.awaitsStop()), request);
   }
 
   /** The frozen copier then goes on. */
@@ -645,14 +525,6 @@ class StandbyRulesTest {
         two.passUntil(40_000, () -> two.copiers.finalFailure().isPresent()),
         two.copiers.said()::toString);
     assertContains(words, two.copiers.finalFailure().orElseThrow().getMessage());
-  }
-
-  private boolean hasSaid(String words) {
-    return two.copiers.said().stream().anyMatch(line -> line.contains(words));
-  }
-
-  private StandbyInfo status() {
-    return StandbyStatus.of(two.standby().orElseThrow(), two.target.dateMillis());
   }
 
   private static void assertContains(String words, String text) {

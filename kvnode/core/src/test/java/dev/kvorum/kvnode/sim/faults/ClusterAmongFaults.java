@@ -62,7 +62,7 @@ public class ClusterAmongFaults implements AutoCloseable {
     nemesis = new Nemesis(context, network, nodes, record, scenario.random("nemesis"));
   }
 
-  protected SimNode addMachine() {
+  protected final SimNode addMachine() {
     machines.add(new SimNode(context, network, nextOrdinal++, random.split()));
     return machines.getLast();
   }

@@ -74,7 +74,8 @@ final class Ledger {
   private record Write(List<Command.Write> operations, Span time, List<Outcome> outcomes) {}
 
   /**
-   * @param version 0 if it is unknown @param end when it expires
+   * @param version 0 if it is unknown
+   * @param end when it expires
    */
   private record Expected(String value, long version, Span end) {}
 

@@ -78,9 +78,7 @@ final class OverviewService {
       Optional<Long> bytes = Optional.ofNullable(bytesByKeyspace.get(keyspace.name()));
       keyspaces.add(AdminJson.write(KeyspaceJson.of(keyspace, state, bytes)));
     }
-    json.setAll(
-        (ObjectNode)
-            AdminJson.write(new StandbyList(StandbyStatus.all(state, cluster.nowMillis()))));
+    json.setAll(AdminJson.write(new StandbyList(StandbyStatus.all(state, cluster.nowMillis()))));
     json.set("operations", AdminJson.write(OperationJson.all(state, observed)));
     if (state.level() < FeatureLevel.NEWEST) {
       json.set("upgrade", AdminJson.write(UpgradeJson.of(state, cluster.levels())));

@@ -14,7 +14,7 @@ class PeerRequestKindTest {
   void releasedKindsKeepTheirBytes() {
     assertEquals(
         "01 81 82 83 84 85 86 87 88 89 8a 8b 8c 8d 8e 8f 90 91 92 93 94 95 96 97 98 99 9a 9b"
-            + " a0 a1 a2 a3 a4 a5 a6 a7",
+            + " 9c 9d a0 a1 a2 a3 a4 a5 a6 a7",
         Stream.of(PeerRequestKind.values())
             .map(kind -> "%02x".formatted(kind.code()))
             .sorted()

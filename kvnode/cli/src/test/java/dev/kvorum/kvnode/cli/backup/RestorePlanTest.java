@@ -184,7 +184,7 @@ class RestorePlanTest {
   }
 
   private static long sentDate(RestorePlan plan, String... flags) {
-    return CommandLine.populateCommand(new RestoreOptions(), flags)
+    return CommandLine.populateCommand(new RestoreOptions.OfBackup(), flags)
         .plain(plan.keyspace(), Optional.empty())
         .body(plan)
         .atMillis();

@@ -48,7 +48,14 @@ record Copier(KubernetesClient client, ClusterNodes nodes, KVStandby resource) {
             resource, new CopierPod(spec, cluster, source, CopierJob.name(resource)), again);
     try {
       Job found = own(Job.class, CopierJob.name(resource)).get();
-      return found == null ? start(wanted, standbys) : follow(found, wanted, standbys);
+      // This also makes the users of a running copier again.
+      List<String> unreadyUsers =
+          wanted.users().stream()
+              .flatMap(user -> new JobNeeds(client).unreadyUser(user).stream())
+              .toList();
+      return found == null
+          ? start(wanted, standbys, unreadyUsers)
+          : follow(found, wanted, standbys);
     } catch (KubernetesClientException e) {
       if (!ApiErrors.isRefusal(e)) {
         throw e;
@@ -57,24 +64,23 @@ record Copier(KubernetesClient client, ClusterNodes nodes, KVStandby resource) {
     }
   }
 
-  private CopierState start(CopierJob wanted, OwnStandbys standbys) throws IOException {
-    var needs = new JobNeeds(client);
+  private CopierState start(CopierJob wanted, OwnStandbys standbys, List<String> unreadyUsers)
+      throws IOException {
     KVCluster cluster = wanted.pod().cluster();
     // A keyspace that is made while the copier begins would serve beside the standby.
     Optional<String> keyspace =
         standbys.newest().isPresent()
             ? Optional.empty()
-            : needs.missingKeyspace(
-                cluster,
-                nodes.read(cluster, AdminRoutes.KEYSPACES).keyspaces(),
-                resource.keyspace()::equals);
+            : new JobNeeds(client)
+                .missingKeyspace(
+                    cluster,
+                    nodes.read(cluster, AdminRoutes.KEYSPACES).keyspaces(),
+                    resource.keyspace()::equals);
     if (keyspace.isPresent()) {
       return CopierState.down("KeyspaceNotReady", keyspace.get());
     }
-    List<String> users =
-        wanted.users().stream().flatMap(user -> needs.unreadyUser(user).stream()).toList();
-    if (!users.isEmpty()) {
-      return CopierState.down("UserNotReady", users.getFirst());
+    if (!unreadyUsers.isEmpty()) {
+      return CopierState.down("UserNotReady", unreadyUsers.getFirst());
     }
     client.resource(wanted.job()).create();
     return starting();

@@ -11,6 +11,7 @@ import dev.kvorum.operator.api.KVCluster;
 import dev.kvorum.operator.api.KVKeyspace;
 import dev.kvorum.operator.api.KVStandby;
 import dev.kvorum.operator.api.KVStandbyStatus;
+import dev.kvorum.operator.api.KVUser;
 import dev.kvorum.operator.live.MockedCluster;
 import dev.kvorum.operator.model.ObjectNames;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -264,6 +265,15 @@ class StandbyReconcilerTest {
             .distinct()
             .toList());
     assertEquals(List.of("POST /admin/standbys/7/promote"), cluster.changes());
+  }
+
+  @Test
+  void aRunningCopierGetsItsDeletedUserAgain() throws Exception {
+    follow();
+    source.setSpec(Samples.cluster("tls: {nodes: Required}, access: {mode: Enforced}").getSpec());
+    client.resource(source).update();
+    apply("");
+    assertEquals(1, client.resources(KVUser.class).inNamespace("shop").list().getItems().size());
   }
 
   @Test

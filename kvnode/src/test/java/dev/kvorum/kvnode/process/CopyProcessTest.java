@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.cli.Typed;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,7 +52,8 @@ class CopyProcessTest {
     assertEquals(rows(source, "orders"), rows(target, "default"));
   }
 
-  private void toAnotherEngine() {
+  private void toAnotherEngine() throws IOException {
+    assertEquals(List.of("5", "5"), addOnce());
     String before = rows(source, "orders");
     assertHas("--read-only", kv(source, 3, "keyspaces copy orders --engine lmdb --replace").err());
     kv(source, 0, "keyspaces set orders --read-only");
@@ -61,6 +65,17 @@ class CopyProcessTest {
     assertEquals(before, rows(source, "orders"));
     assertEquals("lmdb", source.admin(0, "GET", "/admin/keyspaces/orders").path("engine").asText());
     kv(source, 0, "put --keyspace orders k v");
+    assertEquals(List.of("5", "5"), addOnce(), "a write that is repeated in the copy counts once");
+  }
+
+  /** Sends the same two writes each time, of a writer and with an idempotency key. */
+  private List<String> addOnce() throws IOException {
+    try (var http = new RawHttp(source.clientPort(0), 60_000)) {
+      return List.of(
+          http.send("PATCH", "/kv/orders/a?add=5&writer=AAAAAAAAAAAAAAAAAAAAAQ.1", Map.of(), "")
+              .body(),
+          http.send("PATCH", "/kv/orders/b?add=5", Map.of("Idempotency-Key", "once"), "").body());
+    }
   }
 
   private void ofALeaderlessKeyspace() {

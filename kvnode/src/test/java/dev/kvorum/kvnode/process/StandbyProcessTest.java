@@ -4,7 +4,6 @@ import static dev.kvorum.kvnode.process.StandbySite.assertHas;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.kvorum.kvnode.process.StandbySite.Command;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -77,25 +76,17 @@ class StandbyProcessTest {
     target.awaitRound();
     copier.kill();
     source.kv(0, "put --keyspace orders last lost");
-    long lostEtag = etag(source, "last");
+    long lostEtag = source.etag("orders", "last");
     source.cluster.kill(0);
 
     assertHas("--force", target.kv(2, "standby promote orders").err());
     assertHas("as its source was at", target.kv(0, "standby promote orders --force").out());
     assertEquals(rows, target.rows("orders"));
     target.kv(0, "put --keyspace orders last new");
-    assertTrue(etag(target, "last") > lostEtag);
-  }
-
-  private static long etag(StandbySite site, String key) {
-    return Long.parseLong(row(site, key).required("etag").asText().replace("\"", ""));
+    assertTrue(target.etag("orders", "last") > lostEtag);
   }
 
   private static long expiryMillis(StandbySite site) {
-    return row(site, "lease").required("ttlMs").asLong() + System.currentTimeMillis();
-  }
-
-  private static JsonNode row(StandbySite site, String key) {
-    return site.json("scan --json --keyspace orders --prefix " + key);
+    return site.row("orders", "lease").required("ttlMs").asLong() + System.currentTimeMillis();
   }
 }

@@ -102,6 +102,14 @@ final class StandbySite implements AutoCloseable {
     return rows.replaceAll("\"(ttlMs|expiresAtMillis)\":\\d+", "");
   }
 
+  JsonNode row(String keyspace, String key) {
+    return json("scan --json --keyspace %s --prefix %s".formatted(keyspace, key));
+  }
+
+  long etag(String keyspace, String key) {
+    return Long.parseLong(row(keyspace, key).required("etag").asText().replace("\"", ""));
+  }
+
   /** Sends one request without a body to the client port. */
   RawHttp.Answer send(String method, String path) throws IOException {
     try (var http = new RawHttp(cluster.clientPort(0), 60_000)) {

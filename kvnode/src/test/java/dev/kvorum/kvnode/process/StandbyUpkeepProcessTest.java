@@ -3,8 +3,10 @@ package dev.kvorum.kvnode.process;
 import static dev.kvorum.kvnode.process.StandbySite.assertHas;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.kvorum.kvnode.process.StandbySite.Command;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Tag;
@@ -12,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts, backups and changes of the engine in real clusters that have a standby or a copy. */
 @Tag("process")
@@ -53,6 +57,7 @@ class StandbyUpkeepProcessTest {
       Command copier = b.follow("default" + a.from());
       String to = "backup create --to " + folder.resolve("nothing");
       assertHas("left out: default (retired)", b.kv(0, to).out());
+      b.kv(0, to + " --incremental");
       assertHas("is retired", b.kv(1, to + " --keyspace default").err());
       for (StandbySite site : new StandbySite[] {a, b}) {
         site.kv(0, "keyspaces create other" + HISTORY);
@@ -91,6 +96,51 @@ class StandbyUpkeepProcessTest {
       site.kv(0, "standby switch default");
       copier.awaitExit(0);
       assertEquals(++adds + "\n", site.kv(0, "add counter 1").out());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rocksdb", "lmdb", "leveldb", "memory"})
+  void theDiskOfAStandbyIsSalvagedWhenBothClustersAreLost(String engine) throws Exception {
+    try (var a = filledSite("a");
+        var b = new StandbySite(folder.resolve("b"))) {
+      a.kv(0, "keyspaces set default --ttl 3d");
+      Command copier = b.follow("default --engine " + engine + a.from());
+      a.kv(0, "put last v");
+      String rows = a.rows("default");
+      b.awaitRound();
+      b.awaitRound(); // the next round begins when the shards have settled this one
+      copier.kill();
+      a.kv(0, "put last lost");
+      long lostEtag = a.etag("default", "last");
+      b.cluster.kill(0);
+
+      Path saved = folder.resolve("saved");
+      b.kv(
+          0,
+          "backup salvage --data %s --scratch %s --to %s"
+              .formatted(b.cluster.data(0), folder.resolve("scratch"), saved));
+      try (var c = new StandbySite(folder.resolve("c"))) {
+        assertHas(
+            "default~1", c.kv(1, "backup restore latest --keyspace default --in " + saved).err());
+        c.kv(0, "backup restore latest --keyspace default~1 --as default --in " + saved);
+        assertEquals(rows, c.rows("default"));
+        c.kv(0, "put last new");
+        assertTrue(c.etag("default", "last") > lostEtag);
+        assertHas("\"ttlMs\":259", c.kv(0, "scan --json --prefix last").out());
+      }
+    }
+  }
+
+  @Test
+  void aStandbyIsDeletedOnlyAfterItsNameIsTyped() throws Exception {
+    try (var site = filledSite("a")) {
+      Command copier = site.follow("default --engine lmdb");
+      assertHas("nothing was deleted", site.kv(3, "standby delete 1").err());
+      new KvRunner(site.cluster, 0)
+          .in("default\n".getBytes(StandardCharsets.UTF_8))
+          .run(0, "standby", "delete", "1");
+      assertHas("standby 1 was deleted", copier.awaitExit(8));
     }
   }
 

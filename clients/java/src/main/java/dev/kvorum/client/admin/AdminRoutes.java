@@ -251,9 +251,9 @@ public final class AdminRoutes {
 
   // The requests of a standby's copier. Their JSON is that of the nodes' own records.
   public static final AdminRoute<Void, JsonNode> NAME_STATE =
-      route("GET /admin/copier/names/{name}", ALL, Void.class, JsonNode.class, "settled");
+      route("GET /admin/copier/names/{name}", ALL, Void.class, JsonNode.class, "configured");
   public static final AdminRoute<byte[], JsonNode> COPIER_COMMAND =
-      route("POST /admin/copier/names/{name}", ALL, byte[].class, JsonNode.class, "settled");
+      route("POST /admin/copier/names/{name}", ALL, byte[].class, JsonNode.class, "configured");
   public static final AdminRoute<byte[], ResourceId> BEGIN_STANDBY =
       route("POST /admin/copier/standbys", ALL, byte[].class, ResourceId.class, "id");
   public static final AdminRoute<Void, JsonNode> SETTLE_ROUND =

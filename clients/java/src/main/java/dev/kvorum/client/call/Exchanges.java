@@ -314,8 +314,7 @@ final class Exchanges {
       noteLockedKey();
     }
     // Behind a load balancer, the idle connections lead to the old side of a switch too. A call
-    // that
-    // tried them one by one, with a pause after each, would run out of time.
+    // that tried them one by one, with a pause after each, would run out of time.
     if (failure.detail().is("keyspace-elsewhere")) {
       pool.closeIdleTo(address);
     }

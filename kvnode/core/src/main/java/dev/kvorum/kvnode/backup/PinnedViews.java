@@ -1,6 +1,7 @@
 package dev.kvorum.kvnode.backup;
 
 import dev.kvorum.kvnode.clock.Clock;
+import dev.kvorum.kvnode.meta.standby.Standby;
 import dev.kvorum.kvnode.shard.replica.WriteHold;
 import dev.kvorum.kvnode.shard.replica.WriteHold.Purpose;
 import dev.kvorum.kvnode.shard.replica.background.CopyProgress;
@@ -10,6 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -32,10 +34,17 @@ public final class PinnedViews {
   /** A keyspace may have several standbys, and each compares one cut while it copies the next. */
   private static final int STANDBY_VIEWS_MAX = 8;
 
+  /**
+   * While disk space is short, the view of a standby ends at this age, whatever its lease. The
+   * files grow while a view is open, and a slow standby must not stop the source's writes.
+   */
+  private static final long STANDBY_AGE_NANOS_MAX = Standby.LAG_MAX.toNanos();
+
   /** How long a view waits for its confirmation. */
   private static final long UNCONFIRMED_NANOS = 4 * WriteHold.NANOS_MAX;
 
-  private record Kept(long node, CutRequest.Hold hold, ShardViewPager pages, long untilNanos) {
+  private record Kept(
+      long node, CutRequest.Hold hold, ShardViewPager pages, long sinceNanos, long untilNanos) {
     boolean isOf(long shard, Purpose purpose) {
       return hold.shard() == shard && hold.purpose() == purpose;
     }
@@ -43,12 +52,14 @@ public final class PinnedViews {
 
   private final Clock clock;
   private final Executor threads;
+  private final BooleanSupplier isDiskShort;
   private final List<Kept> views = new ArrayList<>();
 
   /**
    * @param threads closes views, which waits for a page that is being read
    */
-  public PinnedViews(Clock clock, Executor threads) {
+  public PinnedViews(Clock clock, Executor threads, BooleanSupplier isDiskShort) {
+    this.isDiskShort = isDiskShort;
     this.clock = clock;
     this.threads = threads;
   }
@@ -85,7 +96,7 @@ public final class PinnedViews {
       return false;
     }
     closeIf(kept -> isReplaced(kept, hold));
-    views.add(new Kept(node, hold, pages, clock.nanos() + UNCONFIRMED_NANOS));
+    views.add(new Kept(node, hold, pages, clock.nanos(), clock.nanos() + UNCONFIRMED_NANOS));
     return true;
   }
 
@@ -102,7 +113,8 @@ public final class PinnedViews {
 
   private Kept renewed(Kept kept) {
     Duration lease = kept.hold().purpose() == Purpose.SNAPSHOT ? SNAPSHOT_LEASE : LEASE;
-    return new Kept(kept.node(), kept.hold(), kept.pages(), clock.nanos() + lease.toNanos());
+    return new Kept(
+        kept.node(), kept.hold(), kept.pages(), kept.sinceNanos(), clock.nanos() + lease.toNanos());
   }
 
   void release(long cut) {
@@ -131,7 +143,13 @@ public final class PinnedViews {
 
   /** Closes the views whose lease has ended. */
   public void tick(long now) {
-    closeIf(kept -> now - kept.untilNanos() >= 0);
+    closeIf(kept -> now - kept.untilNanos() >= 0 || endangersDisk(kept, now));
+  }
+
+  private boolean endangersDisk(Kept kept, long now) {
+    return kept.hold().purpose() == Purpose.STANDBY
+        && now - kept.sinceNanos() > STANDBY_AGE_NANOS_MAX
+        && isDiskShort.getAsBoolean();
   }
 
   private synchronized void closeIf(Predicate<Kept> isOver) {

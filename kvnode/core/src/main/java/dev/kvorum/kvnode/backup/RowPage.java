@@ -21,11 +21,6 @@ public record RowPage(List<BackupRow> rows, RowChecksum sum, boolean more) {
 
   private static final byte FORMAT = 1;
 
-  /** Whether its rows and the sum of the pages before it give its own sum. */
-  public boolean follows(RowChecksum before) {
-    return before.plus(RowChecksum.of(rows)).equals(sum);
-  }
-
   public RowPage withoutRows() {
     return new RowPage(List.of(), sum, more);
   }

@@ -285,6 +285,31 @@ public final class ClusterControl {
         .orElseGet(() -> commit(adminRequest, before.get()));
   }
 
+  /**
+   * Submits a command that only meta can judge, because the map here may lack the one before it.
+   * {@code Done} has the state after it, whether it has changed anything or not.
+   */
+  AdminRequestOutcome submitUnchecked(MetaCommand command) {
+    return submit(
+        new AdminRequest(
+            _ -> Optional.empty(),
+            _ -> command,
+            (_, now) -> Optional.of(new AdminRequestOutcome.Done(now))));
+  }
+
+  /**
+   * @param refusal tells why the command has had no effect
+   */
+  AdminRequestOutcome submitUnchecked(
+      MetaCommand command,
+      Predicate<ClusterState> isDone,
+      Function<ClusterState, Optional<RequestRefusal>> refusal) {
+    AdminRequestOutcome outcome = submitUnchecked(command);
+    return outcome instanceof AdminRequestOutcome.Done(ClusterState now) && !isDone.test(now)
+        ? new AdminRequestOutcome.Refused(refusal.apply(now).orElse(CHANGED))
+        : outcome;
+  }
+
   /** Waits for a state that matches; after {@link #TIMEOUT_NANOS}, it returns the newest one. */
   ClusterState awaitState(Predicate<ClusterState> wanted) {
     return awaitState(wanted, clock.nanos() + TIMEOUT_NANOS);

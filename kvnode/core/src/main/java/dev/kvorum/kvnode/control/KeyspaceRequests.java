@@ -20,18 +20,12 @@ import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.meta.balance.InitialPlacement;
 import dev.kvorum.kvnode.meta.balance.NodeRoom;
 import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The requests of an operator that concern keyspaces. */
 public final class KeyspaceRequests {
-  /**
-   * How long the data of a dropped or replaced keyspace is kept, unless a request says otherwise.
-   */
-  public static final Duration KEPT = Duration.ofDays(7);
-
   private final ClusterControl control;
 
   KeyspaceRequests(ClusterControl control) {
@@ -126,10 +120,13 @@ public final class KeyspaceRequests {
 
   /** Lets a keyspace refuse or take writes, and waits for a moment until all shards do. */
   public AdminRequestOutcome setReadOnly(long keyspace, boolean readOnly) {
-    return configure(
-        keyspace,
-        new KeyspaceCommand.SetReadOnly(keyspace, readOnly),
-        found -> found.wantsReadOnly() == readOnly);
+    AdminRequestOutcome outcome =
+        control.submit(
+            new AdminRequest(
+                state -> KeyspaceValidation.readOnly(state, keyspace, readOnly),
+                _ -> new KeyspaceCommand.SetReadOnly(keyspace, readOnly),
+                (_, now) -> done(now, keyspace, found -> found.wantsReadOnly() == readOnly)));
+    return outcome instanceof AdminRequestOutcome.Done ? configured(keyspace) : outcome;
   }
 
   private AdminRequestOutcome configure(

@@ -100,11 +100,7 @@ public final class RestoreRequests {
   /** Keeps the keyspace of a copy for another {@link RestoreLeaseCommand#LEASE}. */
   public AdminRequestOutcome renew(long keyspace) {
     return hasLeases()
-        ? control.submit(
-            new ClusterControl.AdminRequest(
-                _ -> Optional.empty(),
-                _ -> new RestoreLeaseCommand.Renew(keyspace, control.checkedMillis()),
-                (_, now) -> Optional.of(new AdminRequestOutcome.Done(now))))
+        ? control.submitUnchecked(new RestoreLeaseCommand.Renew(keyspace, control.checkedMillis()))
         : new AdminRequestOutcome.Done(control.state().orElseThrow());
   }
 
@@ -123,17 +119,7 @@ public final class RestoreRequests {
   }
 
   private AdminRequestOutcome record(RestoreRecordCommand command, Predicate<ClusterState> isDone) {
-    // Only meta can refuse it: the map here may lack the start of the run.
-    return control.submit(
-        new ClusterControl.AdminRequest(
-            _ -> Optional.empty(),
-            _ -> command,
-            (_, now) ->
-                Optional.of(
-                    isDone.test(now)
-                        ? new AdminRequestOutcome.Done(now)
-                        : new AdminRequestOutcome.Refused(
-                            command.refusal(now).orElse(ClusterControl.CHANGED)))));
+    return control.submitUnchecked(command, isDone, command::refusal);
   }
 
   /** The run may have started by another node just now. */
@@ -198,8 +184,7 @@ public final class RestoreRequests {
         state ->
             KeyspaceValidation.replace(state, keyspace)
                 .or(() -> checkFor(0).swap(state, state.keyspace(keyspace).orElseThrow())),
-        new RestoreCommand.Replace(
-            keyspace, KeyspaceRequests.KEPT.toHours(), control.checkedMillis()));
+        new RestoreCommand.Replace(keyspace, Keyspace.KEPT.toHours(), control.checkedMillis()));
   }
 
   private AdminRequestOutcome open(

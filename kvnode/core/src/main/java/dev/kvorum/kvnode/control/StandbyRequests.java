@@ -6,7 +6,6 @@ import dev.kvorum.kvnode.meta.CopierCommand;
 import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.KeyspaceValidation;
-import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.RequestRefusal;
 import dev.kvorum.kvnode.meta.StandbyCommand;
 import dev.kvorum.kvnode.meta.StandbyValidation;
@@ -21,8 +20,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * The requests of the users and the copiers of standbys. Each may be repeated, except {@link
@@ -94,16 +91,7 @@ public final class StandbyRequests {
     return isLate
         ? new AdminRequestOutcome.Refused(
             RequestRefusal.conflict("the request for a pause is too old"))
-        : submit(command);
-  }
-
-  /** Only meta judges these commands, because the map here may lack the last one. */
-  private AdminRequestOutcome submit(MetaCommand command) {
-    return control.submit(
-        new ClusterControl.AdminRequest(
-            _ -> Optional.empty(),
-            _ -> command,
-            (_, now) -> Optional.of(new AdminRequestOutcome.Done(now))));
+        : control.submitUnchecked(command);
   }
 
   /** Lets the shards settle all before the open round. {@code Accepted} asks for a repeat. */
@@ -119,9 +107,20 @@ public final class StandbyRequests {
   /**
    * Stores the records of retries of one shard of the source. Throws {@link
    * IllegalArgumentException} for rows that are no such records.
+   *
+   * @param round 0 for the keyspace of a copy, which has no rounds
    */
   public AdminRequestOutcome remember(
       long standby, long round, HashRange source, List<BackupRow> records) {
+    if (round == 0) {
+      control.awaitKeyspace(standby);
+      ClusterState state = control.state().orElseThrow();
+      return state
+          .keyspace(standby)
+          .filter(found -> found.isUnfinishedCopy() && !found.isLeaderless())
+          .map(copy -> shards.remember(state, copy, round, source, records))
+          .orElse(StandbyShards.ROUND_NOT_OPEN);
+    }
     return inRound(
         standby,
         round,
@@ -149,8 +148,7 @@ public final class StandbyRequests {
     }
     return keyspace.standby().takesRounds() && keyspace.standby().round() == round
         ? request.apply(state, keyspace)
-        : new AdminRequestOutcome.Refused(
-            RequestRefusal.conflict("that round of the standby is not open"));
+        : StandbyShards.ROUND_NOT_OPEN;
   }
 
   /**
@@ -165,7 +163,7 @@ public final class StandbyRequests {
       return new AdminRequestOutcome.Refused(conflict.get());
     }
     long now = control.checkedMillis();
-    return submit(
+    return control.submitUnchecked(
         new StandbyCommand.AskSwitch(standby, afterNumber, now),
         state ->
             state
@@ -189,7 +187,7 @@ public final class StandbyRequests {
       return new AdminRequestOutcome.Refused(conflict.get());
     }
     AdminRequestOutcome outcome =
-        submit(
+        control.submitUnchecked(
             new StandbyCommand.EndRounds(standby),
             state ->
                 isPromoted(state, standby)
@@ -219,7 +217,7 @@ public final class StandbyRequests {
 
   /** The shards of a retired keyspace that has the name may still be closing. */
   private AdminRequestOutcome open(long standby, Standby.Phase how) {
-    return submit(
+    return control.submitUnchecked(
         new StandbyCommand.Promote(standby, how, control.checkedMillis()),
         state -> isPromoted(state, standby),
         state ->
@@ -238,22 +236,9 @@ public final class StandbyRequests {
 
   public AdminRequestOutcome delete(long standby) {
     long now = control.checkedMillis();
-    return submit(
+    return control.submitUnchecked(
         new StandbyCommand.Delete(standby, now),
         state -> state.keyspace(standby).isEmpty(),
         state -> StandbyValidation.delete(state, standby, now));
-  }
-
-  /**
-   * @param refusal tells why the command has had no effect
-   */
-  private AdminRequestOutcome submit(
-      MetaCommand command,
-      Predicate<ClusterState> isDone,
-      Function<ClusterState, Optional<RequestRefusal>> refusal) {
-    AdminRequestOutcome outcome = submit(command);
-    return outcome instanceof AdminRequestOutcome.Done(ClusterState now) && !isDone.test(now)
-        ? new AdminRequestOutcome.Refused(refusal.apply(now).orElse(ClusterControl.CHANGED))
-        : outcome;
   }
 }

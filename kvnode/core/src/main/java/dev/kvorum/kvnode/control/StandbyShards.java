@@ -32,6 +32,10 @@ import java.util.stream.Collectors;
 
 /** Sends the entries of a round to the shards of a standby. Its methods block. */
 record StandbyShards(ClusterControl control, Clock clock) {
+  static final AdminRequestOutcome ROUND_NOT_OPEN =
+      new AdminRequestOutcome.Refused(
+          RequestRefusal.conflict("that round of the standby is not open"));
+
   /** Of the rows that a shard settles in one entry. */
   private static final StepSize SETTLED_BYTES =
       new StepSize("bytes that a standby settles", 1 << 20, 1);
@@ -131,9 +135,7 @@ record StandbyShards(ClusterControl control, Clock clock) {
         .map(
             outcome ->
                 switch (outcome) {
-                  case Outcome.Superseded _ ->
-                      new AdminRequestOutcome.Refused(
-                          RequestRefusal.conflict("that round of the standby is not open"));
+                  case Outcome.Superseded _ -> ROUND_NOT_OPEN;
                   case Outcome.NoLeader _, Outcome.Unknown _ ->
                       new AdminRequestOutcome.Refused(
                           new RequestRefusal(

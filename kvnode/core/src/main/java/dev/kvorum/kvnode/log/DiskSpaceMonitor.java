@@ -64,6 +64,11 @@ public final class DiskSpaceMonitor {
     return diskSpace;
   }
 
+  /** Whether space is low, or soon will be. */
+  public boolean isShort() {
+    return usableBytes < 2 * limits.clearBytes();
+  }
+
   public DiskSpaceLimits limits() {
     return limits;
   }

@@ -5,7 +5,6 @@ import dev.kvorum.kvnode.meta.standby.Handover;
 import dev.kvorum.kvnode.meta.standby.Standby;
 import dev.kvorum.kvnode.meta.standby.StandbyCut;
 import dev.kvorum.kvnode.meta.standby.SwitchRequest;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -185,9 +184,6 @@ public sealed interface CopierCommand extends MetaCommand.StateChange {
    * @param atMillis dates the end of a resharding that still runs
    */
   record Retire(long keyspace, long pause, long atMillis) implements CopierCommand {
-    /** So long its data is kept after another keyspace has taken its name. */
-    private static final Duration KEPT = Duration.ofDays(7);
-
     @Override
     public ClusterState applyUnversioned(ClusterState before) {
       return inPause(before, keyspace, pause)
@@ -205,7 +201,7 @@ public sealed interface CopierCommand extends MetaCommand.StateChange {
       return paused
           .with(paused.settings().withReadOnly(paused.wantsReadOnly()).close())
           .with(paused.handover().in(Handover.Phase.RETIRED))
-          .keptFor(KEPT.toHours());
+          .keptFor(Keyspace.KEPT.toHours());
     }
   }
 

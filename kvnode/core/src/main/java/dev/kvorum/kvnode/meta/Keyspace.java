@@ -2,9 +2,12 @@ package dev.kvorum.kvnode.meta;
 
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.meta.json.OmittedIfDefault;
+import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
 import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import dev.kvorum.kvnode.meta.standby.Handover;
 import dev.kvorum.kvnode.meta.standby.Standby;
+import dev.kvorum.kvnode.meta.standby.StandbyCut;
+import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -54,6 +57,11 @@ public record Keyspace(
   /** The form that a name must have. */
   public static final String NAME_FORM =
       "has up to 63 characters of a-z, 0-9 and -, and begins with a letter.";
+
+  /**
+   * How long the data of a dropped or replaced keyspace is kept, unless a request says otherwise.
+   */
+  public static final Duration KEPT = Duration.ofDays(7);
 
   private static final char DROPPED = '~';
   private static final char REPLACING = '+';
@@ -127,6 +135,34 @@ public record Keyspace(
 
   private boolean hasFirstCopy() {
     return standby.isWaiting() && standby.phase() != Standby.Phase.COPYING;
+  }
+
+  /**
+   * Of a standby: no write of its source has a higher version, even if the source has gone on since
+   * the last round (safety rule B7).
+   */
+  public long versionOfSourceAt(long atMillis) {
+    StandbyCut last = standby.committed();
+    return Math.max(last.highestVersion(), settings.versionsAbove())
+        + NextIds.versionsIn(last.ageMillisAt(atMillis));
+  }
+
+  /** A standby with the settings that its source had in the last round. */
+  public Keyspace withSettingsOfSource() {
+    StandbyCut.Settings source = standby.committed().settings();
+    boolean fitsEngine =
+        engine != EngineKind.MEMORY || source.historyKeeps() != HistoryKeeps.VALUES;
+    return with(settings
+            .withDefaultTtl(source.defaultTtlMillis())
+            .withHistory(
+                source.historyMillis(), fitsEngine ? source.historyKeeps() : HistoryKeeps.RENEWALS))
+        .withQuota(source.quotaFor(replicationFactor), false)
+        .loggingWrites(source.logWrites());
+  }
+
+  /** Whether {@code kv keyspaces copy} is loading it. */
+  public boolean isUnfinishedCopy() {
+    return takesRows() && leaseEndMillis != 0 && !standby.isWaiting();
   }
 
   /** Whether it is closed for a standby, and keeps its name. */

@@ -196,7 +196,9 @@ public sealed interface KeyspaceCommand extends MetaCommand.StateChange {
 
     @Override
     public ClusterState applyUnversioned(ClusterState before) {
-      return changeOpen(before, keyspace, this::change);
+      return KeyspaceValidation.readOnly(before, keyspace, readOnly).isEmpty()
+          ? changeOpen(before, keyspace, this::change)
+          : before;
     }
 
     /** To take writes again ends the pause of a switch. Refusing them leaves it as it is. */

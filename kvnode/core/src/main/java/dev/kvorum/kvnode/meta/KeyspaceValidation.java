@@ -136,6 +136,32 @@ public final class KeyspaceValidation {
     return unknown(state, keyspace).or(() -> notOpen(state.keyspace(keyspace).orElseThrow()));
   }
 
+  /**
+   * A copy that replaces a read-only keyspace would lose each write until then. Replicas of meta
+   * also check this when they apply the command.
+   */
+  public static Optional<RequestRefusal> readOnly(
+      ClusterState state, long keyspace, boolean readOnly) {
+    return change(state, keyspace)
+        .or(
+            () ->
+                state
+                    .keyspace(keyspace)
+                    .filter(found -> found.wantsReadOnly() && !readOnly)
+                    .flatMap(found -> replacingCopy(state, found.name())));
+  }
+
+  private static Optional<RequestRefusal> replacingCopy(ClusterState state, String name) {
+    return state.keyspaces().stream()
+        .filter(each -> each.isUnfinishedCopy() && each.plainName().equals(name))
+        .findFirst()
+        .flatMap(
+            copy ->
+                refuseAsConflict(
+                    "a copy is to replace it, and would lack the writes: wait for that copy, or end it by 'kv keyspaces drop %d'"
+                        .formatted(copy.id())));
+  }
+
   private static Optional<RequestRefusal> notOpen(Keyspace keyspace) {
     if (keyspace.settings().loading()) {
       return isStandby(keyspace)

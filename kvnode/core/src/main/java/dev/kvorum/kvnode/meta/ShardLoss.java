@@ -240,7 +240,7 @@ public record ShardLoss(Keyspace keyspace, List<Lost> shards, List<NodeInfo> sil
       ClusterState state, List<Long> seen, List<Long> givenUp) {
     if (keyspace.standby().isWaiting()) {
       return refuseAsConflict(
-          "keyspace %s is a standby: 'kv standby delete %d' deletes it, and 'kv standby follow' makes a new one"
+          "keyspace %s is a standby: 'kv standby delete %d' deletes it, and 'kv standby follow' makes a new one. If its source is lost too, keep it, and salvage its disks"
               .formatted(keyspace.name(), keyspace.id()));
     }
     if (state.hasNeverServed(keyspace.name())) {

@@ -1,11 +1,7 @@
 package dev.kvorum.kvnode.meta;
 
-import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.log.FeatureLevel;
-import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
-import dev.kvorum.kvnode.meta.shards.ShardSettings;
 import dev.kvorum.kvnode.meta.standby.Standby;
-import dev.kvorum.kvnode.meta.standby.StandbyCut;
 import dev.kvorum.kvnode.meta.standby.StandbySource;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -89,39 +85,21 @@ public sealed interface StandbyCommand extends MetaCommand.StateChange {
           .map(
               found ->
                   before
-                      .with(withVersionsOfSource(before, found.standby().committed()))
-                      .with(awaitingName(found)))
+                      .with(
+                          before
+                              .next()
+                              .above(found.versionOfSourceAt(atMillis), atMillis, before.level()))
+                      .with(
+                          found
+                              .withSettingsOfSource()
+                              .with(found.standby().promoted(how))
+                              .awaitingName(true)))
           .filter(
               ready ->
                   KeyspaceStep.TakeName.isPossible(ready, ready.keyspace(keyspace).orElseThrow()))
           .filter(_ -> StandbyValidation.promote(before, keyspace).isEmpty())
           .map(new KeyspaceStep.TakeName(keyspace, atMillis)::applyUnversioned)
           .orElse(before);
-    }
-
-    /** The source may have gone on since its last cut, as after a backup (safety rule B7). */
-    private NextIds withVersionsOfSource(ClusterState before, StandbyCut last) {
-      long reached = last.highestVersion() + NextIds.versionsIn(last.ageMillisAt(atMillis));
-      return before.next().above(reached, atMillis, before.level());
-    }
-
-    private Keyspace awaitingName(Keyspace found) {
-      StandbyCut.Settings source = found.standby().committed().settings();
-      boolean fitsEngine =
-          found.engine() != EngineKind.MEMORY || source.historyKeeps() != HistoryKeeps.VALUES;
-      ShardSettings settings =
-          found
-              .settings()
-              .withDefaultTtl(source.defaultTtlMillis())
-              .withHistory(
-                  source.historyMillis(),
-                  fitsEngine ? source.historyKeeps() : HistoryKeeps.RENEWALS);
-      return found
-          .with(settings)
-          .withQuota(source.quotaFor(found.replicationFactor()), false)
-          .loggingWrites(source.logWrites())
-          .with(found.standby().promoted(how))
-          .awaitingName(true);
     }
   }
 

@@ -26,7 +26,7 @@ record BackupFeature(
 
   static BackupFeature of(NodeServices node, LeaderlessStore leaderless, HostingFeature hosting) {
     NodeContext context = node.context();
-    var views = new PinnedViews(node.clock(), node.threads());
+    var views = new PinnedViews(node.clock(), node.threads(), node.log().space()::isShort);
     var obstacles = new FillObstacles();
     var survivors =
         new SurvivorReader(

@@ -142,7 +142,9 @@ public final class SalvagedDisk implements CutSource {
                   keyspace.plainName(),
                   PrintableText.escaped(new String(key, StandardCharsets.UTF_8))));
     }
-    return CutKeyspace.of(keyspace, chosen.shards());
+    return CutKeyspace.of(
+        keyspace.standby().isWaiting() ? keyspace.withSettingsOfSource() : keyspace,
+        chosen.shards());
   }
 
   /** When the node last wrote to its log, by the wall clock; 0 if it has no log. */

@@ -15,10 +15,12 @@ import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.meta.shards.ShardSettings;
+import dev.kvorum.kvnode.meta.standby.Standby;
 import dev.kvorum.kvnode.node.OfflineReplicas.Replayed;
 import dev.kvorum.kvnode.node.ReplayedShard.Moment;
 import dev.kvorum.kvnode.shard.machine.PartitionLocks;
 import dev.kvorum.kvnode.shard.machine.ShardState;
+import dev.kvorum.kvnode.shard.machine.StandbyRounds;
 import dev.kvorum.kvnode.shard.machine.command.AttemptId;
 import dev.kvorum.kvnode.shard.machine.read.ShardView;
 import dev.kvorum.kvnode.shard.machine.result.Tickets;
@@ -41,6 +43,9 @@ final class SalvagedShards implements AutoCloseable {
 
   private final List<ShardView> ownViews = new ArrayList<>();
 
+  /** Of a standby, whose shards don't count the versions of their rows; otherwise 0. */
+  private final long versionOfSource;
+
   /** In the order of their hashes. */
   private final Map<CutShard, Chosen> chosen = new LinkedHashMap<>();
 
@@ -51,6 +56,10 @@ final class SalvagedShards implements AutoCloseable {
    * @param stoppedMillis when the node last wrote to its log
    */
   SalvagedShards(Keyspace keyspace, OfflineReplicas disk, long stoppedMillis) {
+    versionOfSource =
+        keyspace.standby().phase() == Standby.Phase.NONE
+            ? 0
+            : keyspace.versionOfSourceAt(System.currentTimeMillis());
     List<Copy> copies = copiesOf(keyspace, disk.replicasOf(keyspace));
     for (CopyChoice.Piece<Copy> piece : new CopyChoice<>(Copy::facts).pieces(copies)) {
       ShardCopy facts = piece.copy().facts().within(piece.range());
@@ -58,8 +67,12 @@ final class SalvagedShards implements AutoCloseable {
       ShardView view = moment.view();
       var selection =
           new ShardView.Selection(piece.range(), dateAheadMillis(moment, stoppedMillis));
+      long writtenMillis =
+          view.state().settings().loading()
+              ? keyspace.standby().committed().atMillis()
+              : view.counters().stampMillis();
       chosen.put(
-          CutShard.of(facts, disk.node(), view.counters().stampMillis()),
+          CutShard.of(facts, disk.node(), writtenMillis),
           new Chosen(facts, view, selection, new ShardViewPager(view, selection)));
       decisions.putAll(view.decisions());
     }
@@ -103,11 +116,12 @@ final class SalvagedShards implements AutoCloseable {
   private static boolean hasAllKeys(Replayed replica, Keyspace keyspace) {
     ReplayedShard shard = replica.shard();
     boolean mayAwaitKeys = !shard.wasWritten() && keyspace.settings().versionsAbove() > 0;
-    return shard
-        .shardState()
-        .filter(state -> !state.settings().loading())
-        .filter(state -> !mayAwaitKeys || !isAsFounded(state))
-        .isPresent();
+    return StandbyRounds.hasFirstCopy(shard.engine())
+        || shard
+            .shardState()
+            .filter(state -> !state.settings().loading())
+            .filter(state -> !mayAwaitKeys || !isAsFounded(state))
+            .isPresent();
   }
 
   private static boolean isAsFounded(ShardState state) {
@@ -124,8 +138,11 @@ final class SalvagedShards implements AutoCloseable {
             .anyMatch(split -> split.child().id() == shard);
   }
 
-  private static ShardCopy factsOf(Replayed replica, Moment moment, HashRange range) {
-    long version = moment.view().counters().version();
+  private ShardCopy factsOf(Replayed replica, Moment moment, HashRange range) {
+    long version =
+        moment.view().state().settings().loading()
+            ? versionOfSource
+            : moment.view().counters().version();
     return new ShardCopy(
         moment.view().state().shard(),
         range,

@@ -2,27 +2,15 @@ package dev.kvorum.kvnode.standby;
 
 import dev.kvorum.kvnode.meta.CopierCommand;
 import dev.kvorum.kvnode.meta.Keyspace;
-import dev.kvorum.kvnode.meta.standby.Handover;
 import dev.kvorum.kvnode.meta.standby.Standby;
 import dev.kvorum.kvnode.meta.standby.StandbySource;
 import dev.kvorum.kvnode.meta.status.NameState;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /** Keeps a standby at its source's state, until the standby is promoted. */
 public final class Copier {
-  /** From one cut to the next. The lag is this time, and that of a round. */
-  private static final Duration PERIOD_MIN = Duration.ofSeconds(3);
-
-  /**
-   * Even cuts that pause the writes for as long as they may then take only a twentieth of the time.
-   */
-  private static final Duration PERIOD_MAX = Duration.ofSeconds(10);
-
-  /** The period is so many times the last pause, so that the source's p99 stays as it is. */
-  private static final int PAUSES_PER_PERIOD = 256;
-
   /** Between the steps of a switch that has failed, whose source may be waiting. */
   private static final Duration RETRY_IN_SWITCH = Duration.ofMillis(300);
 
@@ -30,12 +18,10 @@ public final class Copier {
   private final Rounds rounds;
   private final SumComparison comparison;
   private final PlannedSwitch plannedSwitch;
+  private final CutPeriod cutPeriod = new CutPeriod();
 
   /** Why the last step has failed. */
   private Optional<String> problem = Optional.empty();
-
-  /** Whether the source may be paused or retired for this standby. */
-  private boolean isSwitching;
 
   private Copier(Link link, Rounds rounds) {
     this.link = link;
@@ -57,7 +43,7 @@ public final class Copier {
     try {
       copier.run();
     } catch (CopierException e) {
-      if (e.isFinal() && copier.isSwitching) {
+      if (e.isFinal()) {
         copier.plannedSwitch.resumeSource();
       }
       throw e;
@@ -92,21 +78,18 @@ public final class Copier {
     Optional<SumComparison.Result> compared = comparison.takeResult();
     if (compared.isPresent()) {
       follow(compared.get(), standby);
-      return standby.switchRequest().isOpen() ? Duration.ZERO : PERIOD_MIN;
+      return standby.switchRequest().isOpen() ? Duration.ZERO : CutPeriod.MIN;
     }
     if (standby.takesRounds() && rounds.round() == 0) {
       rounds.open(); // so that meta takes this copier's reports
     }
     NameState state = link.sourceState();
     Keyspace source = sourceIn(state, standby.source());
-    isSwitching =
-        source.handover().phase() != Handover.Phase.RESUMED
-            && source.handover().heir().is(target.cluster(), rounds.id());
     if (plannedSwitch.goOn(target, standby, state, source)) {
       return Duration.ZERO;
     }
 
-    return standby.takesRounds() ? round(standby, source, target.nowMillis()) : PERIOD_MIN;
+    return standby.takesRounds() ? round(standby, source, target.nowMillis()) : CutPeriod.MIN;
   }
 
   private void follow(SumComparison.Result compared, Standby standby) {
@@ -131,13 +114,11 @@ public final class Copier {
       comparison.begin(cut, rounds.id());
     }
     if (isAsked && plannedSwitch.isCompared()) {
-      isSwitching = true;
+
       plannedSwitch.pauseIfCaughtUp(standby, Duration.ofNanos(link.clock().nanos() - begun));
       return Duration.ZERO;
     }
-    long pauseNanos = TimeUnit.MICROSECONDS.toNanos(cut.rows().cut().pauseMicros());
-    return Duration.ofNanos(
-        Math.clamp(PAUSES_PER_PERIOD * pauseNanos, PERIOD_MIN.toNanos(), PERIOD_MAX.toNanos()));
+    return cutPeriod.after(Duration.of(cut.rows().cut().pauseMicros(), ChronoUnit.MICROS));
   }
 
   /** The keyspace that has the source's name, if it is still the same (safety rule F4). */
@@ -176,7 +157,7 @@ public final class Copier {
     }
     report(why, false);
     // A cut that fails may have paused the writes for as long as it may.
-    return isSwitching ? RETRY_IN_SWITCH : PERIOD_MAX;
+    return plannedSwitch.mayHoldSource() ? RETRY_IN_SWITCH : CutPeriod.MAX;
   }
 
   /**
@@ -184,7 +165,7 @@ public final class Copier {
    */
   private CopierException stop(String why) {
     while (!report(Link.asProblem(why), true)) {
-      link.clock().sleepNanos(this, PERIOD_MIN.toNanos());
+      link.clock().sleepNanos(this, CutPeriod.MIN.toNanos());
     }
     return CopierException.stopped(rounds.id(), why);
   }

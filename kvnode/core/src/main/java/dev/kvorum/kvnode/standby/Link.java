@@ -67,15 +67,15 @@ public record Link(
    * The node that answers may have an older or a newer map.
    */
   void awaitShards(Site site, Keyspace keyspace) {
-    BooleanSupplier isSettled =
+    BooleanSupplier isConfigured =
         () -> {
           NameState state = site.state(keyspace.plainName());
           return state
               .keyspace(keyspace.id())
-              .filter(now -> now.handover().isAt(keyspace.handover()) && state.isSettled(now))
+              .filter(now -> now.handover().isAt(keyspace.handover()) && state.isConfigured(now))
               .isPresent();
         };
-    if (!await(NEW_SETTINGS_MAX, isSettled)) {
+    if (!await(NEW_SETTINGS_MAX, isConfigured)) {
       throw new SiteException(
           "the shards of keyspace %s have not followed its last change in time: 'kv status' there shows why"
               .formatted(keyspace.name()));

@@ -7,6 +7,7 @@ import dev.kvorum.kvnode.backup.PageQuery;
 import dev.kvorum.kvnode.backup.PinnedViews;
 import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
+import dev.kvorum.kvnode.backup.ShardPages;
 import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import dev.kvorum.kvnode.shard.route.Parallel;
 import java.time.Duration;
@@ -102,16 +103,12 @@ final class OpenCut implements AutoCloseable {
       PageQuery query,
       BiConsumer<CutShard, List<BackupRow>> take,
       AtomicBoolean hasFailed) {
-    var page = new RowPage(List.of(), RowChecksum.ZERO, true);
-    for (int number = 0; page.more() && !hasFailed.get(); number++) {
-      RowChecksum before = page.sum();
-      page = page(shard, query, number, false);
-      if (!page.follows(before)) {
-        throw new SiteException(
-            "rows of the source's shard %s were damaged on their way".formatted(shard.id()));
-      }
-      if (!page.rows().isEmpty()) {
-        take.accept(shard, page.rows());
+    var pages =
+        new ShardPages(shard, number -> page(shard, query, number, false), SiteException::new);
+    while (pages.hasNext() && !hasFailed.get()) {
+      List<BackupRow> rows = pages.next();
+      if (!rows.isEmpty()) {
+        take.accept(shard, rows);
       }
     }
   }

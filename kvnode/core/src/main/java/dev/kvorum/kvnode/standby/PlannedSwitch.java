@@ -34,6 +34,8 @@ final class PlannedSwitch {
   private int failures;
   private Optional<String> lastFailure = Optional.empty();
 
+  private boolean mayHoldSource;
+
   PlannedSwitch(Link link, Rounds rounds) {
     this.link = link;
     this.rounds = rounds;
@@ -50,6 +52,11 @@ final class PlannedSwitch {
     }
   }
 
+  /** Whether the source may be paused or retired for this standby. */
+  boolean mayHoldSource() {
+    return mayHoldSource;
+  }
+
   boolean isCompared() {
     return isCompared;
   }
@@ -63,6 +70,7 @@ final class PlannedSwitch {
    * follow.
    */
   void pauseIfCaughtUp(Standby standby, Duration lastRound) {
+    mayHoldSource = true;
     if (lastRound.compareTo(QUICK_ROUND) > 0 && ++catchUpRounds < CATCH_UP_ROUNDS) {
       return;
     }
@@ -95,7 +103,7 @@ final class PlannedSwitch {
     }
     if (target
         .holder()
-        .filter(holder -> holder.settings().closed() && !target.isSettled(holder))
+        .filter(holder -> holder.settings().closed() && !target.isConfigured(holder))
         .isPresent()) {
       return Optional.of(
           "the retired keyspace %s of the standby's cluster is not closed yet: 'kv status' shows what it waits for"
@@ -112,6 +120,11 @@ final class PlannedSwitch {
         : Optional.empty();
   }
 
+  /** Whether the last pause of the source was for this standby, by any request. */
+  private boolean isHeirOf(Keyspace source, NameState target) {
+    return source.handover().heir().is(target.cluster(), rounds.id());
+  }
+
   private Handover.Heir heir(NameState target) {
     return new Handover.Heir(target.cluster(), rounds.id(), number);
   }
@@ -123,7 +136,9 @@ final class PlannedSwitch {
    */
   boolean goOn(NameState target, Standby standby, NameState state, Keyspace source) {
     Handover handover = source.handover();
-    if (!handover.heir().is(target.cluster(), rounds.id())) {
+    boolean isHeir = isHeirOf(source, target);
+    mayHoldSource = isHeir && handover.phase() != Handover.Phase.RESUMED;
+    if (!isHeir) {
       return false;
     }
     boolean isAsked =
@@ -188,14 +203,14 @@ final class PlannedSwitch {
 
   /** The copier ends for good, so the source need not wait for the end of its pause. */
   void resumeSource() {
+    if (!mayHoldSource) {
+      return;
+    }
     try {
       NameState target = link.targetState();
       link.sourceState()
           .holder()
-          .filter(
-              source ->
-                  source.handover().isPaused()
-                      && source.handover().heir().is(target.cluster(), rounds.id()))
+          .filter(source -> source.handover().isPaused() && isHeirOf(source, target))
           .ifPresent(
               source ->
                   link.commitAtSource(

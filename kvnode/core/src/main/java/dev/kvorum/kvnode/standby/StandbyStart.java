@@ -223,7 +223,7 @@ public final class StandbyStart {
           "Turn it on there: kv keyspaces set %s --history 1d --history-keeps renewals"
               .formatted(source.name()));
     }
-    if (!source.settings().isOpen() || !state.isSettled(source)) {
+    if (!source.settings().isOpen() || !state.isConfigured(source)) {
       throw CopierException.forNow(
           "the source is being made, changed or dropped",
           "Try again when 'kv keyspaces list' there shows it as active.");

@@ -33,7 +33,8 @@ class PinnedViewsTest {
   private static final long OTHER = 16;
 
   private final FakeClock clock = new FakeClock();
-  private final PinnedViews views = new PinnedViews(clock, Runnable::run);
+  private boolean isDiskShort;
+  private final PinnedViews views = new PinnedViews(clock, Runnable::run, () -> isDiskShort);
   private final Engine engine = new MemoryStore().open(1);
   private final KeyValueMachine machine = ScriptedLog.machine(engine);
   private final ScriptedLog log = new ScriptedLog(machine);
@@ -53,6 +54,23 @@ class PinnedViewsTest {
     assertTrue(confirmed.read(0, 1).isPresent());
     pass(1_000);
     assertEquals(Optional.empty(), confirmed.read(0, 1));
+  }
+
+  @Test
+  void anOldViewOfAStandbyEndsWhenDiskSpaceIsShort() {
+    views.add(1, backup(OTHER, 1), pages());
+    views.renew(OTHER);
+    views.add(1, new CutRequest.Hold(CUT, 1, 0, Purpose.STANDBY), pages());
+    views.renew(CUT);
+    pass(31_000);
+    assertTrue(views.find(CUT, 1).isPresent());
+    views.add(1, new CutRequest.Hold(800, 1, 0, Purpose.STANDBY), pages());
+    views.renew(800);
+    isDiskShort = true;
+    pass(1);
+    assertEquals(Optional.empty(), views.find(CUT, 1));
+    assertTrue(views.find(800, 1).isPresent(), "that of a quick round");
+    assertTrue(views.find(OTHER, 1).isPresent(), "that of a backup");
   }
 
   @Test

@@ -4,8 +4,6 @@ import dev.kvorum.client.admin.AdminRequest;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.CommandFailedException;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -90,15 +88,11 @@ final class KeyspacesDrop extends AdminCommand implements Runnable {
 
   private void confirm(KeyspaceInfo keyspace) {
     String shown = keyspace.name();
-    String typed =
-        commandEnvironment.ask(
-            (keep.equals("0h") || keep.equals("0d")
-                    ? "This deletes all keys of %s for good. Type %s to go on: "
-                    : "This takes all keys of %s away. Type %s to go on: ")
-                .formatted(shown, shown));
-    if (!shown.equals(typed)) {
-      throw new CommandFailedException(
-          ExitCode.FAILED, "nothing was dropped", "--yes drops it without this question.");
-    }
+    commandEnvironment.confirm(
+        keep.equals("0h") || keep.equals("0d")
+            ? "This deletes all keys of %s for good.".formatted(shown)
+            : "This takes all keys of %s away.".formatted(shown),
+        shown,
+        "dropped");
   }
 }

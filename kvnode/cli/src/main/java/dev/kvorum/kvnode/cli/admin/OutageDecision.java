@@ -4,8 +4,6 @@ import dev.kvorum.client.admin.AdminRequest;
 import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.OutageList;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.CommandFailedException;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -96,11 +94,6 @@ abstract sealed class OutageDecision extends AdminCommand implements Runnable {
               "The decision also goes to these shards, whose outages are unknown: "
                   + String.join(", ", list.unknownShards()));
     }
-    String typed =
-        commandEnvironment.ask("%s Type %s to go on: ".formatted(texts.effect(), texts.word()));
-    if (!typed.equals(texts.word())) {
-      throw new CommandFailedException(
-          ExitCode.FAILED, "nothing was decided", "--yes decides without this question.");
-    }
+    commandEnvironment.confirm(texts.effect(), texts.word(), "decided");
   }
 }

@@ -12,10 +12,13 @@ import dev.kvorum.client.http.ProblemDetail;
 import dev.kvorum.client.http.Response;
 import dev.kvorum.kvnode.backup.Cut;
 import dev.kvorum.kvnode.backup.CutShard;
+import dev.kvorum.kvnode.backup.RowPage;
 import dev.kvorum.kvnode.cli.admin.AdminAnswer;
 import dev.kvorum.kvnode.cli.admin.AdminTarget;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
 import dev.kvorum.kvnode.cli.shell.CommandFailedException;
+import dev.kvorum.kvnode.meta.shards.HashRange;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -105,6 +108,21 @@ public final class BackupClient implements AutoCloseable {
         .withParameter("shard", shard.id())
         .withParameter("node", shard.node())
         .withParameter("page", number);
+  }
+
+  /** The request that brings rows to the open round of a standby. */
+  public static AdminRequest<Void> staging(String keyspace, long round, List<BackupRow> rows) {
+    return AdminRoutes.STAGE_ROWS
+        .with(RowPage.encodeRows(rows), keyspace)
+        .withParameter("round", round);
+  }
+
+  /** The same for the records of retries that the source's shard with some hashes has. */
+  public static AdminRequest<Void> remembering(
+      String keyspace, long round, HashRange source, List<BackupRow> records) {
+    return staging(keyspace, round, records)
+        .withParameter("from", source.from())
+        .withParameter("to", source.to());
   }
 
   /** Sends a request that may be carried out twice, until a node serves or refuses it. */

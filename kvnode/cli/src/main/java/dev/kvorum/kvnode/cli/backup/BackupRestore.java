@@ -214,7 +214,7 @@ final class BackupRestore implements Runnable {
               .filter(_ -> loss.isLost())
               .map(name -> new LostShards(target, name, loss, commandEnvironment));
       lost.ifPresent(LostShards::announce);
-      report.only(sequence.one(plans.getFirst(), () -> lost.ifPresent(LostShards::fence)));
+      report.only(sequence.one(plans.getFirst(), _ -> lost.ifPresent(LostShards::fence)));
     }
   }
 }

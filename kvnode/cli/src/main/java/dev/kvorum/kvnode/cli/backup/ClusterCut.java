@@ -184,9 +184,13 @@ final class ClusterCut implements CutSource {
         shard);
   }
 
+  RowPage retryRecords(CutShard shard, int number) {
+    return get(rowsOf(shard, number).withParameter("content", "retry-records"), shard);
+  }
+
   /**
-   * The number of these rows, to which smaller pages may add repeats; empty if the shard's history
-   * lacks some. No row leaves its node.
+   * The number of the changed rows, to which smaller pages may add repeats; empty if the shard's
+   * history lacks some. No row leaves its node.
    */
   OptionalLong countChanges(CutShard shard, WatchCursor after) {
     var page = new RowPage(List.of(), RowChecksum.ZERO, true);

@@ -3,12 +3,14 @@ package dev.kvorum.kvnode.cli.backup;
 import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.backup.CutShard;
-import dev.kvorum.kvnode.backup.RowChecksum;
 import dev.kvorum.kvnode.backup.RowPage;
+import dev.kvorum.kvnode.backup.ShardPages;
 import dev.kvorum.kvnode.engine.ByteProgress;
 import dev.kvorum.kvnode.shard.machine.format.BackupRow;
 import java.io.IOException;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.IntFunction;
 import java.util.function.LongFunction;
 
 /** The only keyspace of a cut, as the source of a copy. It reads one page at a time. */
@@ -68,30 +70,34 @@ final class CutCopy implements RestoreSource {
   public void read(BackupReader.RowSink sink) throws IOException {
     long count = 0;
     for (CutShard shard : keyspace.shards()) {
-      count += read(shard, sink).rows();
+      ShardPages pages = pages(shard, number -> cut.page(shard, number, RowPage.BYTES_MAX));
+      while (pages.hasNext()) {
+        List<BackupRow> page = pages.next();
+        count += page.size();
+        readBytes += page.stream().mapToLong(BackupRow::bytes).sum();
+        sink.accept(page);
+      }
     }
     rows = OptionalLong.of(count);
   }
 
-  private RowChecksum read(CutShard shard, BackupReader.RowSink sink) throws IOException {
-    RowChecksum sum = RowChecksum.ZERO;
-    for (int number = 0; ; number++) {
-      RowPage page = page(shard, number);
-      if (!page.follows(sum)) {
-        throw BackupFailures.failed(
-            "rows of the source's shard %s were damaged on their way".formatted(shard.id()),
-            "Try again.");
-      }
-      sum = page.sum();
-      readBytes += page.rows().stream().mapToLong(BackupRow::bytes).sum();
-      sink.accept(page.rows());
-      if (!page.more()) {
-        return sum;
-      }
+  /**
+   * Gives the copy the records of idempotency keys and writers, so that a repeated write counts
+   * once. Both clusters need the feature level of standbys.
+   */
+  void sendRetryRecords(BackupClient target, String copyId) {
+    for (CutShard shard : keyspace.shards()) {
+      pages(shard, number -> cut.retryRecords(shard, number))
+          .forEachRemaining(
+              records ->
+                  target.repeatOrFail(BackupClient.remembering(copyId, 0, shard.range(), records)));
     }
   }
 
-  private RowPage page(CutShard shard, int number) {
-    return source.ask(_ -> cut.page(shard, number, RowPage.BYTES_MAX));
+  private ShardPages pages(CutShard shard, IntFunction<RowPage> read) {
+    return new ShardPages(
+        shard,
+        number -> source.ask(_ -> read.apply(number)),
+        why -> BackupFailures.failed(why, "Try again."));
   }
 }

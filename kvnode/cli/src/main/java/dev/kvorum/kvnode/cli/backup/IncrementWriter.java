@@ -113,7 +113,10 @@ record IncrementWriter(
     if (!cut.cluster().equals(base.cluster())) {
       throw BackupFailures.failed("the endpoints belong to several clusters", "Name those of one.");
     }
-    if (cut.keyspaces().isEmpty()) {
+    // A cluster that has only standbys and retired keyspaces makes empty ones, as with full
+    // backups.
+    if (cut.keyspaces().isEmpty()
+        && cut.leftOut().stream().anyMatch(each -> !each.reason().equals("retired"))) {
       throw BackupFailures.failed(
           "no keyspace has increments, which need a history with renewals",
           "'kv keyspaces set NAME --history 1h --history-keeps renewals' turns it on.");

@@ -6,9 +6,8 @@ import dev.kvorum.client.admin.KeyspaceInfo;
 import dev.kvorum.kvnode.backup.CutKeyspace;
 import dev.kvorum.kvnode.cli.admin.AdminTarget;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.CommandFailedException;
 import dev.kvorum.kvnode.cli.shell.Output;
-import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.log.FeatureLevel;
 import dev.kvorum.kvnode.text.TimeText;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -52,10 +51,7 @@ public final class KeyspacesCopy implements Runnable {
 
   @Override
   public void run() {
-    if (!Keyspace.isName(name)) {
-      throw CommandFailedException.usage(
-          "'" + name + "' is no name", "'kv keyspaces list' shows the names.");
-    }
+    RestoreOptions.checkName(name);
     options.checkUsage(name);
     options.checkNames(List.of(options.name(name)));
     try (var admin = new BackupClient(target, commandEnvironment);
@@ -86,15 +82,28 @@ public final class KeyspacesCopy implements Runnable {
       }
       CutKeyspace keyspace =
           new SupportedSettings(admin, options, report).of(cut.cut().keyspaces().getFirst());
+      var copy = new CutCopy(source, cut, keyspace);
+      // Clients go on with the copy of a read-only keyspace, and may repeat their last writes
+      // there.
+      boolean takesOver = isStill && !keyspace.isLeaderless();
+      boolean takesRecords =
+          takesOver && admin.read(AdminRoutes.UPGRADE.of()).level() >= FeatureLevel.STANDBYS;
       Restore.Result<CutCopy> result =
           new RestoreSequence(admin, options, Optional.empty(), report, err)
               .one(
-                  new CutCopy(source, cut, keyspace),
-                  () -> {
+                  copy,
+                  id -> {
+                    if (takesRecords) {
+                      copy.sendRetryRecords(admin, id);
+                    }
                     if (replacesItself) {
                       checkReadOnly(source);
                     }
                   });
+      if (takesOver && !takesRecords) {
+        report.warn(
+            "a write that a client repeats in the copy counts again, because this cluster has an older feature level");
+      }
       if (!isStill) {
         report.warn(
             "the original is not read-only, so the copy lacks its writes since "
@@ -104,7 +113,7 @@ public final class KeyspacesCopy implements Runnable {
     }
   }
 
-  /** Somebody may have let the original take writes during the copy. */
+  /** Meta keeps the original read-only only from the moment when the copy has begun. */
   private void checkReadOnly(SourceCluster source) {
     if (!source.keyspace(name).readOnly()) {
       throw BackupFailures.failed(

@@ -19,6 +19,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -27,10 +28,13 @@ import java.util.function.Supplier;
  * of its source, and only then opens it. After a failure it deletes the new keyspace.
  *
  * @param recorder of a recorded restore
- * @param whenLoaded runs when all rows are checked, before the keyspace is opened
+ * @param whenLoaded gets the id of the keyspace when all rows are checked, before it is opened
  */
 record Restore(
-    BackupClient admin, Optional<RestoreRecorder> recorder, Runnable whenLoaded, PrintStream err) {
+    BackupClient admin,
+    Optional<RestoreRecorder> recorder,
+    Consumer<String> whenLoaded,
+    PrintStream err) {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration PHASE_MAX = Duration.ofMinutes(2);
@@ -88,7 +92,7 @@ record Restore(
     try (var _ = new StopAtSignal(() -> cancel(id))) {
       rows =
           new RowLoader(admin, recorder, err).load(plan, id, awaitPhase(id, "restoring").shards());
-      whenLoaded.run();
+      whenLoaded.accept(id);
     } catch (IOException | DamagedBackupException e) {
       cancel(id);
       throw e;

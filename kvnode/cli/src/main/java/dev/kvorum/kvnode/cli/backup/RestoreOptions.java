@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 /**
  * The options that say which keyspaces a restore or a copy creates, and which ones it may replace.
  */
-sealed class RestoreOptions {
+public sealed class RestoreOptions {
 
   @Option(
       names = "--as",
@@ -85,10 +85,7 @@ sealed class RestoreOptions {
    * @param original the name of the only keyspace
    */
   void checkUsage(String original) {
-    if (!Keyspace.isName(name(original))) {
-      throw CommandFailedException.usage(
-          "'" + name(original) + "' is no name", "A keyspace's name " + Keyspace.NAME_FORM);
-    }
+    checkName(name(original));
     if (replaces && cluster.isPresent()) {
       throw CommandFailedException.usage(
           "--replace doesn't go with --cluster", "Use --replace-keyspace NAME=ID.");
@@ -106,6 +103,13 @@ sealed class RestoreOptions {
                 "'kv keyspaces list' shows the ids.");
           }
         });
+  }
+
+  public static void checkName(String name) {
+    if (!Keyspace.isName(name)) {
+      throw CommandFailedException.usage(
+          "'" + name + "' is no name", "A keyspace's name " + Keyspace.NAME_FORM);
+    }
   }
 
   /** A name that the restore doesn't have is a mistake, and must not pass unnoticed. */

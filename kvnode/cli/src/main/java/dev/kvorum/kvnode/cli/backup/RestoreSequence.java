@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Restores keyspaces one after the other, after it has checked all of them.
@@ -37,7 +38,7 @@ record RestoreSequence(
     PrintStream err) {
 
   /** Restores one keyspace. */
-  <S extends RestoreSource> Restore.Result<S> one(S plan, Runnable whenLoaded)
+  <S extends RestoreSource> Restore.Result<S> one(S plan, Consumer<String> whenLoaded)
       throws IOException, DamagedBackupException {
     var restore = new Restore(admin, recorder, whenLoaded, err);
     String name = options.name(plan.keyspace().name());
@@ -139,7 +140,7 @@ record RestoreSequence(
   }
 
   private void checkAndRestore(List<RestorePlan> plans) throws IOException, DamagedBackupException {
-    var restore = new Restore(admin, recorder, () -> {}, err);
+    var restore = new Restore(admin, recorder, _ -> {}, err);
     try {
       admin.repeat(check(plans, restore.keyspaces()));
     } catch (CallFailedException failed) {

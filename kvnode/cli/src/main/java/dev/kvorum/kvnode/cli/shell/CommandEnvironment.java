@@ -71,6 +71,19 @@ public record CommandEnvironment(
     return environment.containsKey(IN_IS_TERMINAL);
   }
 
+  /**
+   * Lets the user type a word before a command takes data away, and fails for any other answer.
+   *
+   * @param warning whole sentences
+   * @param done as "dropped"
+   */
+  public void confirm(String warning, String word, String done) {
+    if (!word.equals(ask("%s Type %s to go on: ".formatted(warning, word)))) {
+      throw new CommandFailedException(
+          ExitCode.FAILED, "nothing was " + done, "--yes goes on without this question.");
+    }
+  }
+
   /** Prints a question, and returns the line that answers it; empty at the end of the input. */
   public String ask(String question) {
     err.print(question);

@@ -113,21 +113,12 @@ record HttpSite(BackupClient admin, UnaryOperator<CommandFailedException> label)
 
   @Override
   public void stage(long standby, long round, List<BackupRow> rows) {
-    repeat(withRows(standby, round, rows));
+    repeat(BackupClient.staging(Long.toString(standby), round, rows));
   }
 
   @Override
   public void remember(long standby, long round, HashRange source, List<BackupRow> records) {
-    repeat(
-        withRows(standby, round, records)
-            .withParameter("from", source.from())
-            .withParameter("to", source.to()));
-  }
-
-  private static AdminRequest<Void> withRows(long standby, long round, List<BackupRow> rows) {
-    return AdminRoutes.STAGE_ROWS
-        .with(RowPage.encodeRows(rows), Long.toString(standby))
-        .withParameter("round", round);
+    repeat(BackupClient.remembering(Long.toString(standby), round, source, records));
   }
 
   @Override

@@ -4,8 +4,6 @@ import dev.kvorum.client.admin.AdminRoutes;
 import dev.kvorum.client.admin.StandbyInfo;
 import dev.kvorum.kvnode.cli.backup.BackupClient;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
-import dev.kvorum.kvnode.cli.shell.CommandFailedException;
-import dev.kvorum.kvnode.cli.shell.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -42,13 +40,10 @@ final class StandbyDelete extends StandbyVerb {
   }
 
   private void confirm(StandbyInfo standby) {
-    String typed =
-        commandEnvironment.ask(
-            "Standby %s of %s is %s. This deletes all its keys for good. Type %s to go on: "
-                .formatted(standby.id(), standby.name(), standby.phase(), standby.name()));
-    if (!standby.name().equals(typed)) {
-      throw new CommandFailedException(
-          ExitCode.FAILED, "nothing was deleted", "--yes deletes it without this question.");
-    }
+    commandEnvironment.confirm(
+        "Standby %s of %s is %s. This deletes all its keys for good."
+            .formatted(standby.id(), standby.name(), standby.phase()),
+        standby.name(),
+        "deleted");
   }
 }

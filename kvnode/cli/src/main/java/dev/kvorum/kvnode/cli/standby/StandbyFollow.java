@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.cli.standby;
 
 import dev.kvorum.client.admin.StandbyInfo;
 import dev.kvorum.kvnode.cli.backup.BackupClient;
+import dev.kvorum.kvnode.cli.backup.RestoreOptions;
 import dev.kvorum.kvnode.cli.backup.SourceCluster;
 import dev.kvorum.kvnode.cli.backup.StandbyLoader;
 import dev.kvorum.kvnode.cli.shell.CommandEnvironment;
@@ -10,7 +11,6 @@ import dev.kvorum.kvnode.cli.shell.ExitCode;
 import dev.kvorum.kvnode.cli.shell.ProgressPoller;
 import dev.kvorum.kvnode.clock.Clock;
 import dev.kvorum.kvnode.engine.EngineKind;
-import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.standby.Copier;
 import dev.kvorum.kvnode.standby.CopierException;
 import dev.kvorum.kvnode.standby.Link;
@@ -21,7 +21,6 @@ import dev.kvorum.kvnode.text.TimeText;
 import java.io.PrintStream;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -91,12 +90,8 @@ final class StandbyFollow extends StandbyVerb {
 
   @Override
   void run(BackupClient admin) {
-    for (String each : List.of(sourceName, name.orElse(sourceName))) {
-      if (!Keyspace.isName(each)) {
-        throw CommandFailedException.usage(
-            "'" + each + "' is no name", "A keyspace's name " + Keyspace.NAME_FORM);
-      }
-    }
+    RestoreOptions.checkName(sourceName);
+    name.ifPresent(RestoreOptions::checkName);
     String id = Long.toString(follow(admin));
     // The node that answers may not have heard of the promotion yet.
     reportPromoted(

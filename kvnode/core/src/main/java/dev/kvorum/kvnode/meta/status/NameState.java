@@ -14,7 +14,7 @@ import java.util.UUID;
  * @param nowMillis the cluster's date
  * @param nodes how many the cluster has
  * @param keyspaces the one that has the name, and those that are to get it, the oldest first
- * @param settled the ids of those whose shards all have the keyspace's settings
+ * @param configured the ids of those whose shards all have the keyspace's settings
  * @param isResharded whether the one that has the name is changing its number of shards
  */
 public record NameState(
@@ -23,7 +23,7 @@ public record NameState(
     int level,
     int nodes,
     List<Keyspace> keyspaces,
-    List<Long> settled,
+    List<Long> configured,
     boolean isResharded) {
   public static NameState of(ClusterState state, String name, long nowMillis) {
     List<Keyspace> keyspaces =
@@ -36,11 +36,11 @@ public record NameState(
         state.level(),
         state.nodes().size(),
         keyspaces,
-        keyspaces.stream().filter(each -> isSettled(state, each)).map(Keyspace::id).toList(),
+        keyspaces.stream().filter(each -> isConfigured(state, each)).map(Keyspace::id).toList(),
         state.reshardOf(name).isPresent());
   }
 
-  private static boolean isSettled(ClusterState state, Keyspace keyspace) {
+  private static boolean isConfigured(ClusterState state, Keyspace keyspace) {
     return keyspace.settings().closed()
         ? KeyspaceStep.FreeName.isPossible(state, keyspace)
         : KeyspaceStep.Configure.isDoneIn(state, keyspace) && !state.isFounding(keyspace.name());
@@ -55,7 +55,7 @@ public record NameState(
     return keyspaces.stream().filter(each -> each.id() == id).findFirst();
   }
 
-  public boolean isSettled(Keyspace keyspace) {
-    return settled.contains(keyspace.id());
+  public boolean isConfigured(Keyspace keyspace) {
+    return configured.contains(keyspace.id());
   }
 }

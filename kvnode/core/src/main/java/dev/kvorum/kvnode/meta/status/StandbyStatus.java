@@ -75,10 +75,6 @@ public final class StandbyStatus {
         : standby.committed().ageMillisAt(nowMillis);
   }
 
-  public static boolean isStalled(Keyspace keyspace, long nowMillis) {
-    return stall(keyspace, nowMillis).isPresent();
-  }
-
   private static String phase(Standby standby) {
     return standby.phase() == Standby.Phase.FOLLOWING && standby.switchRequest().isOpen()
         ? "switching"
@@ -97,7 +93,9 @@ public final class StandbyStatus {
     if (standby.lagsTooMuchAt(nowMillis)) {
       return Optional.of(causeOfLag(standby, nowMillis));
     }
-    return nowMillis - standby.comparedAtMillis() > UNCOMPARED_MAX.toMillis()
+    // A switch begins with a comparison.
+    return !standby.switchRequest().isOpen()
+            && nowMillis - standby.comparedAtMillis() > UNCOMPARED_MAX.toMillis()
         ? Optional.of(
             "its keys were last compared with the source's at %s: the output of its copier says why"
                 .formatted(TimeText.date(standby.comparedAtMillis())))

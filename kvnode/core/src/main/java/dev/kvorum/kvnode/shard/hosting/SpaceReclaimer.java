@@ -126,7 +126,7 @@ final class SpaceReclaimer {
 
   /** Whether space is low or soon will be. */
   boolean isSpaceShort() {
-    return space.usableBytes() < 2 * space.limits().clearBytes();
+    return space.isShort();
   }
 
   /**

@@ -373,7 +373,7 @@ public final class KeyValueMachine implements StateMachine {
       engine.apply(batch);
       return new WriteResult.Ended(new Outcome.Superseded());
     }
-    if (counters.stampMillis() == 0) {
+    if (counters.stampMillis() == 0 && command instanceof StandbyEntry.Settle) {
       counters = counters.at(StandbyRounds.FIRST_STAMP_MILLIS);
     } else {
       advanceStamp(entry);

@@ -21,7 +21,7 @@ import java.util.Optional;
  * a round lie beside the values, and become values only when the round is known to be committed
  * (safety rule F1).
  */
-record StandbyRounds(Engine engine, ExpiryIndex expiryIndex, RequestTables requestTables) {
+public record StandbyRounds(Engine engine, ExpiryIndex expiryIndex, RequestTables requestTables) {
   /**
    * The time of a standby's shard begins here, and not at the date. So the promotion can always
    * advance it to the right date, whatever date the cluster has had before (safety rule F10).
@@ -58,12 +58,17 @@ record StandbyRounds(Engine engine, ExpiryIndex expiryIndex, RequestTables reque
    * rule F3).
    */
   boolean allowsLoad() {
-    return progress().open() <= Standby.FIRST_ROUND;
+    return !hasFirstCopy(engine);
+  }
+
+  /** Whether the replica in an engine belongs to a standby, and has all rows of its first copy. */
+  public static boolean hasFirstCopy(Engine engine) {
+    return progress(engine).open() > Standby.FIRST_ROUND;
   }
 
   /** Whether a command is of the newest round, and may be applied now (safety rule F3). */
   boolean takes(StandbyEntry command) {
-    Progress progress = progress();
+    Progress progress = progress(engine);
     return command instanceof StandbyEntry.Settle
         ? command.round() >= progress.open()
         : command.round() == progress.open() && command.round() == progress.staged();
@@ -103,7 +108,7 @@ record StandbyRounds(Engine engine, ExpiryIndex expiryIndex, RequestTables reque
   }
 
   private Progress settle(StandbyEntry.Settle command, HashRange own, Batch batch) {
-    Progress before = progress();
+    Progress before = progress(engine);
     if (before.staged() == command.round()) {
       return before;
     }
@@ -158,7 +163,7 @@ record StandbyRounds(Engine engine, ExpiryIndex expiryIndex, RequestTables reque
     }
   }
 
-  private Progress progress() {
+  private static Progress progress(Engine engine) {
     return engine.get(EngineKeys.ROUNDS).map(Progress::decode).orElse(new Progress(0, 0, NOTHING));
   }
 }

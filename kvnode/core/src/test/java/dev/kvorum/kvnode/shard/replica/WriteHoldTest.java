@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A leader holds its writes for a cut. */
 class WriteHoldTest {
@@ -74,15 +76,16 @@ class WriteHoldTest {
   }
 
   /** Otherwise the hold ends without a view, and its rest refuses snapshots for seconds. */
-  @Test
-  void aLeaderThatLagsHoldsForNoSnapshotUntilItHasCaughtUp() {
+  @ParameterizedTest
+  @EnumSource(names = {"SNAPSHOT", "STANDBY"})
+  void aLeaderThatLagsHoldsForNoSnapshotOrStandbyUntilItHasCaughtUp(WriteHold.Purpose purpose) {
     group.delivers = _ -> false;
     List<WriteResult> slow = group.offer(leader, ScriptedLog.put("slow", "v"));
     group.passMillis(400);
     assertFalse(leader.replica.refusesSnapshots());
     group.passMillis(150);
 
-    leader.replica.holdWrites(CUT, WriteHold.Purpose.SNAPSHOT, results::add);
+    leader.replica.holdWrites(CUT, purpose, results::add);
     group.settle();
     assertEquals(List.of(new HoldResult.Busy()), results);
 

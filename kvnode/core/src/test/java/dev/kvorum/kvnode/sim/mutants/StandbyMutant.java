@@ -90,8 +90,8 @@ enum StandbyMutant implements Mutant {
   /** The versions after a promotion ignore how far the source has come (safety rule F11). */
   IGNORES_THE_VERSIONS_OF_THE_SOURCE(
       Mutation.skips(
-          "meta.StandbyCommand$Promote",
-          "withVersionsOfSource",
+          "meta.Keyspace",
+          "versionOfSourceAt",
           "meta.standby.StandbyCut.highestVersion",
           CodeBuilder::lconst_0)),
 

@@ -22,6 +22,7 @@ import dev.kvorum.kvnode.meta.KeyspaceMode;
 import dev.kvorum.kvnode.meta.MetaCommand;
 import dev.kvorum.kvnode.meta.RestoreCommand;
 import dev.kvorum.kvnode.meta.RestoreLeaseCommand;
+import dev.kvorum.kvnode.meta.StandbyCommand;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
@@ -434,6 +435,9 @@ class StandbyRulesTest extends DirectedStandby {
             .applyUnversioned(two.target.map());
     assertContains(
         "last compared", StandbyStatus.all(state, later).getFirst().problem().orElseThrow());
+    ClusterState asked =
+        new StandbyCommand.AskSwitch(standby.id(), 0, later).applyUnversioned(state);
+    assertEquals("switching", StandbyStatus.all(asked, later).getFirst().phase());
   }
 
   @Test

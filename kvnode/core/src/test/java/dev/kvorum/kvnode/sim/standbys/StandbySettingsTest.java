@@ -5,9 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.control.AdminRequestOutcome;
+import dev.kvorum.kvnode.control.KeyspaceRequests;
+import dev.kvorum.kvnode.control.RestoreRequests;
 import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.log.FeatureLevel;
+import dev.kvorum.kvnode.meta.ClusterState;
 import dev.kvorum.kvnode.meta.Keyspace;
+import dev.kvorum.kvnode.meta.KeyspaceCommand;
+import dev.kvorum.kvnode.meta.KeyspaceMode;
+import dev.kvorum.kvnode.meta.shards.HistoryKeeps;
+import dev.kvorum.kvnode.meta.standby.Handover;
 import dev.kvorum.kvnode.shard.machine.ScriptedLog;
 import dev.kvorum.kvnode.shard.machine.result.Outcome;
 import dev.kvorum.kvnode.sim.world.SimFaults;
@@ -123,5 +131,77 @@ class StandbySettingsTest extends DirectedStandby {
     two.target.switchOn();
     two.awaitRound();
     assertTrue(hasSaid("trying again: the request for a cut"), two.copiers.said()::toString);
+  }
+
+  @Test
+  void aSecondCopierLeavesAFirstCopyThatGoesOnAlone() {
+    start(0);
+    two.follow();
+    freezeBefore("a lease");
+    two.copiers.start();
+    two.await("the second copier waits", () -> hasSaid("waiting to see whether another copier"));
+    two.copiers.thaw();
+    two.awaitRound();
+    assertTrue(hasSaid("another copier takes the first copy"), two.copiers.said()::toString);
+    assertEquals(1, two.standby().orElseThrow().id());
+  }
+
+  /** The promotion would wait for these shards, with the source retired. */
+  @Test
+  void noSwitchBeginsWhileTheKeyspaceThatHasTheNameIsNotClosed() {
+    start(0);
+    two.follow();
+    freezeBefore("Retire");
+    long shard = two.target.map().shardsOf(Side.NAME).getFirst().id();
+    two.target.nodes.forEach(node -> two.target.network.blockShard(node, shard));
+    two.copiers.thaw();
+    two.awaitRound();
+    two.askSwitch();
+    two.await("the switch fails", () -> status().switchFailure().isPresent());
+    assertTrue(status().switchFailure().orElseThrow().contains("is not closed yet"));
+    assertEquals(Handover.NONE, two.source.holder().handover());
+  }
+
+  /** The promotion would be refused, with the source retired. */
+  @Test
+  void noSwitchBeginsWhileTheNodesOfTheStandbyDisagreeOnTheDate() {
+    follow();
+    long id = two.standby().orElseThrow().id();
+    two.target.switchOff();
+    two.target.nodes.get(0).clock().jump(3_600_000);
+    two.target.nodes.get(1).clock().jump(-3_600_000);
+    two.target.switchOn();
+    two.target.pass(5_000);
+    var refused =
+        assertInstanceOf(
+            AdminRequestOutcome.Refused.class,
+            two.target.ask(control -> control.standbys().askSwitch(id, 0)));
+    assertTrue(refused.toString().contains("needs the date"), refused::toString);
+  }
+
+  @Test
+  void aReadOnlyKeyspaceTakesNoWritesWhileACopyIsToReplaceIt() {
+    start(0);
+    two.endApplications();
+    two.source.ask(control -> control.keyspaces().setReadOnly(0, true));
+    var plan =
+        new RestoreRequests.Plan(
+            Side.NAME,
+            new KeyspaceRequests.Plan(
+                EngineKind.MEMORY, 3, 1, 0, 0, HistoryKeeps.KEYS, 0, KeyspaceMode.RAFT),
+            new RestoreRequests.Source(two.source.dateMillis(), 1, true),
+            true,
+            Optional.empty());
+    two.source.ask(control -> control.restores().begin(plan).outcome());
+    assertInstanceOf(
+        AdminRequestOutcome.Refused.class,
+        two.source.ask(control -> control.keyspaces().setReadOnly(0, false)));
+    ClusterState copying = two.source.map();
+    assertEquals(copying, new KeyspaceCommand.SetReadOnly(0, false).applyUnversioned(copying));
+
+    two.source.ask(control -> control.keyspaces().drop(1, 0));
+    two.source.pass(1_000);
+    two.source.ask(control -> control.keyspaces().setReadOnly(0, false));
+    assertInstanceOf(Outcome.Created.class, two.source.write(ScriptedLog.put(KEY, "v")));
   }
 }

@@ -44,8 +44,7 @@ record CopierService(ClusterControl cluster, RowBodies bodies) {
   private Answer<JsonNode> nameState(ClusterState state, String name) {
     return new Answer<>(
         Json.answer(
-            Status.OK_200,
-            Json.parse(MetaJson.encode(NameState.of(state, name, cluster.checkedMillis())))));
+            Status.OK_200, MetaJson.encode(NameState.of(state, name, cluster.checkedMillis()))));
   }
 
   private Answer<JsonNode> commit(AdminCall call) {

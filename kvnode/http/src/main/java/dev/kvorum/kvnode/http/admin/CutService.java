@@ -210,7 +210,7 @@ final class CutService {
       default ->
           Answer.problem(
               ProblemType.CUT_GONE,
-              "The node that had the view of shard %d has restarted, or the cut was not renewed for %d s, or the page is out of turn. Make another cut."
+              "The node that had the view of shard %d has restarted, or is too short of disk space to keep it for a slow standby, or the cut was not renewed for %d s, or the page is out of turn. Make another cut."
                   .formatted(page.shard(), PinnedViews.LEASE.toSeconds()));
     };
   }

@@ -308,7 +308,7 @@ final class KeyspaceService {
     Optional<String> text = parameters.text("keep");
     Duration kept =
         text.isEmpty()
-            ? KeyspaceRequests.KEPT
+            ? Keyspace.KEPT
             : DurationText.parse(text.get())
                 .filter(duration -> duration.equals(Duration.ofHours(duration.toHours())))
                 .filter(duration -> duration.toHours() <= KEPT_MAX.toHours())

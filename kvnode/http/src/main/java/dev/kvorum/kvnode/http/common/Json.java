@@ -54,8 +54,12 @@ public final class Json {
   }
 
   public static HttpResponse.Whole answer(Status status, JsonNode body) {
-    return new HttpResponse.Whole(
-        status, List.of(CONTENT_TYPE, CacheControl.NO_CACHE), bytes(body));
+    return answer(status, bytes(body));
+  }
+
+  /** For a body that is encoded already. */
+  public static HttpResponse.Whole answer(Status status, byte[] body) {
+    return new HttpResponse.Whole(status, List.of(CONTENT_TYPE, CacheControl.NO_CACHE), body);
   }
 
   public static JsonNode parse(byte[] text) {

@@ -32,7 +32,7 @@ record StandbyWarnings(Overview overview, Runbook runbook, long nowMillis) {
     StandbyInfo standby = StandbyStatus.of(keyspace, nowMillis);
     return switch (keyspace.standby().phase()) {
       case COPYING, FOLLOWING -> {
-        if (StandbyStatus.isStalled(keyspace, nowMillis)) {
+        if (standby.phase().equals("stalled")) {
           yield Optional.of(stalled(standby));
         }
         yield keyspace.takesRows() ? Optional.of(incomplete(keyspace, standby)) : Optional.empty();

@@ -10,7 +10,7 @@ import java.util.List;
  * their order.
  */
 public sealed interface StandbyEntry extends LogCommand.Stamped {
-  /** The round that meta had open when the command was made. */
+  /** The round that meta had open when the command was made; 0 in a copy, which only remembers. */
   long round();
 
   /** Stores changed keys beside the values, until their round is committed or given up. */

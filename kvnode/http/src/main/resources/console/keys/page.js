@@ -1,6 +1,6 @@
 // The page Keys: a list by folders, and beside it the open key.
 import { live } from "../app/live.js";
-import { afterRedraw } from "../app/redraw.js";
+import { afterRedraw, redraw } from "../app/redraw.js";
 import { go, replace } from "../app/route.js";
 import { KEYSPACE_NAME } from "../keyspaces/settings.js";
 import { html, nothing } from "../lit.js";
@@ -55,6 +55,13 @@ function followWithFocus(/** @type {Place} */ before, /** @type {Place} */ place
 }
 
 function view(/** @type {Place} */ place) {
+  if (isElsewhere !== isServedElsewhere(place.keyspace)) {
+    // A switch has happened, or the first overview has come.
+    queueMicrotask(() => {
+      enter(place);
+      redraw();
+    });
+  }
   if (!KEYSPACE_NAME.test(place.keyspace)) {
     const text = "A name has a-z, 0-9 and -, and begins with a letter.";
     return html`${toolbar(place)}

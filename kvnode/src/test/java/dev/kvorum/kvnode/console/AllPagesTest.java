@@ -118,6 +118,9 @@ class AllPagesTest {
     browser.awaitText("This keyspace isn’t served here");
     browser.screenshots("keys-retired");
     assertEquals(0, requests.get());
+
+    node.show(new RecordedCluster(4, 2));
+    browser.await("the page lists the keys after a switch", () -> requests.get() > 0);
   }
 
   @Test

@@ -5,10 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.kvorum.kvnode.backup.RowPage;
+import dev.kvorum.kvnode.meta.CopierCommand;
+import dev.kvorum.kvnode.meta.MetaJson;
+import dev.kvorum.kvnode.meta.standby.Standby;
+import dev.kvorum.kvnode.meta.standby.StandbyCut;
+import dev.kvorum.kvnode.meta.status.NameState;
 import dev.kvorum.kvnode.process.StandbySite.Command;
+import dev.kvorum.kvnode.shard.machine.format.BackupRow;
+import dev.kvorum.kvnode.shard.machine.format.StoredValue;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -109,8 +122,9 @@ class StandbyUpkeepProcessTest {
       a.kv(0, "put last v");
       String rows = a.rows("default");
       b.awaitRound();
-      b.awaitRound(); // the next round begins when the shards have settled this one
+
       copier.kill();
+      commitWithoutSettling(b, "staged");
       a.kv(0, "put last lost");
       long lostEtag = a.etag("default", "last");
       b.cluster.kill(0);
@@ -124,6 +138,8 @@ class StandbyUpkeepProcessTest {
         assertHas(
             "default~1", c.kv(1, "backup restore latest --keyspace default --in " + saved).err());
         c.kv(0, "backup restore latest --keyspace default~1 --as default --in " + saved);
+        assertEquals("v", c.kv(0, "get staged").out().strip());
+        c.kv(0, "delete staged");
         assertEquals(rows, c.rows("default"));
         c.kv(0, "put last new");
         assertTrue(c.etag("default", "last") > lostEtag);
@@ -160,6 +176,42 @@ class StandbyUpkeepProcessTest {
       b.kv(0, "keyspaces copy default --as copy" + a.from());
       assertHas(
           "bench-0000004999", b.kv(0, "scan --keyspace copy --prefix bench-0000004999").out());
+    }
+  }
+
+  /** Plays a copier that dies right after meta has committed its round with one new key. */
+  private static void commitWithoutSettling(StandbySite site, String key) throws Exception {
+    String names = "/admin/copier/names/default";
+    byte[] state = site.cluster.admin(0, "GET", names).toString().getBytes(StandardCharsets.UTF_8);
+    Standby standby = MetaJson.decode(state, NameState.class).keyspace(1).orElseThrow().standby();
+    StandbyCut last = standby.committed();
+    long round = standby.round() + 1;
+    var row =
+        new BackupRow(key.getBytes(StandardCharsets.UTF_8), new byte[] {'v'}, 1, StoredValue.NEVER);
+    var cut =
+        new StandbyCut(
+            round,
+            last.atMillis(),
+            last.earliestMillis(),
+            last.latestMillis(),
+            last.shards(),
+            last.settings());
+    post(
+        site,
+        names,
+        MetaJson.encode(new CopierCommand.OpenRound(1, round - 1, 1, last.latestMillis())));
+    post(site, "/admin/copier/standbys/1/settle?round=" + round, new byte[0]);
+    post(site, "/admin/copier/standbys/1/rows?round=" + round, RowPage.encodeRows(List.of(row)));
+    post(site, names, MetaJson.encode(new CopierCommand.CommitRound(1, cut, 1, 0)));
+  }
+
+  private static void post(StandbySite site, String path, byte[] body) throws Exception {
+    var request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + site.cluster.adminPort(0) + path))
+            .POST(HttpRequest.BodyPublishers.ofByteArray(body));
+    try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      var answer = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+      assertTrue(answer.statusCode() < 300, answer::body);
     }
   }
 

@@ -42,6 +42,11 @@ public final class BackupCoordinator implements BackupControl {
   /** Longer than an election, and short enough for another try within the pause of a switch. */
   private static final long STANDBY_NANOS = Duration.ofSeconds(5).toNanos();
 
+  /** So long the cut of a standby waits for all shards to have a leader. */
+  private static final long LEADERS_WAIT_NANOS = Duration.ofSeconds(4).toNanos();
+
+  private static final long LEADERS_POLL_NANOS = Duration.ofMillis(100).toNanos();
+
   private final NodeContext node;
   private final CutRequestSender calls;
   private final Router router;
@@ -94,7 +99,21 @@ public final class BackupCoordinator implements BackupControl {
           CutRefusedException.Reason.UNAVAILABLE,
           "a standby needs the upgrade of this cluster to be finished");
     }
-    return attempt(newId(), List.of(keyspace), KeyspaceSelection.Modes.RAFT, Purpose.STANDBY);
+    // While a keyspace is resharded, one new shard after the other has no leader for a moment.
+    long deadline = node.clock().nanos() + LEADERS_WAIT_NANOS;
+    while (true) {
+      var attempt = new CutAttempt(newId(), Purpose.STANDBY, node, calls);
+      try {
+        return run(attempt, List.of(keyspace), KeyspaceSelection.Modes.RAFT);
+      } catch (CutRefusedException e) {
+        if (e.reason() != CutRefusedException.Reason.UNAVAILABLE
+            || attempt.mayHavePausedWrites()
+            || node.clock().nanos() - deadline >= 0) {
+          throw e;
+        }
+        node.clock().sleepNanos(this, LEADERS_POLL_NANOS);
+      }
+    }
   }
 
   private long newId() {
@@ -107,7 +126,7 @@ public final class BackupCoordinator implements BackupControl {
     long id = newId();
     for (int attempt = 1; ; attempt++) {
       try {
-        return attempt(id + attempt, keyspaces, modes, purpose(modes));
+        return run(new CutAttempt(id + attempt, purpose(modes), node, calls), keyspaces, modes);
       } catch (CutRefusedException e) {
         if (e.reason() != CutRefusedException.Reason.UNAVAILABLE || attempt == ATTEMPTS) {
           throw e;
@@ -120,14 +139,14 @@ public final class BackupCoordinator implements BackupControl {
   }
 
   /** Shards are backed up by the map that this node has, also while meta has no majority. */
-  private Cut attempt(long id, List<String> names, KeyspaceSelection.Modes modes, Purpose purpose) {
+  private Cut run(CutAttempt attempt, List<String> names, KeyspaceSelection.Modes modes) {
     node.local().refreshMap(node.clock().nanos() + REFRESH_NANOS);
     ClusterState state = node.map().state().orElseThrow();
     KeyspaceSelection keyspaces =
         names.isEmpty()
             ? KeyspaceSelection.all(state, modes)
             : KeyspaceSelection.named(state, names, modes);
-    return new CutAttempt(id, purpose, node, calls).run(state, keyspaces);
+    return attempt.run(state, keyspaces);
   }
 
   private static Purpose purpose(KeyspaceSelection.Modes modes) {

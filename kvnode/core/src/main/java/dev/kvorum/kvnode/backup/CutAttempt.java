@@ -104,6 +104,11 @@ final class CutAttempt {
     }
   }
 
+  /** Whether a leader may have held its writes for this attempt. */
+  boolean mayHavePausedWrites() {
+    return !leaders.isEmpty();
+  }
+
   /** Ends the holds, and closes the views. */
   void release() {
     var release = new CutRequest.Release(id);

@@ -11,7 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -34,10 +34,7 @@ public final class PinnedViews {
   /** A keyspace may have several standbys, and each compares one cut while it copies the next. */
   private static final int STANDBY_VIEWS_MAX = 8;
 
-  /**
-   * While disk space is short, the view of a standby ends at this age, whatever its lease. The
-   * files grow while a view is open, and a slow standby must not stop the source's writes.
-   */
+  /** A slow standby must not stop the writes of its source, so its view may end at this age. */
   private static final long STANDBY_AGE_NANOS_MAX = Standby.LAG_MAX.toNanos();
 
   /** How long a view waits for its confirmation. */
@@ -52,14 +49,15 @@ public final class PinnedViews {
 
   private final Clock clock;
   private final Executor threads;
-  private final BooleanSupplier isDiskShort;
+  private final LongPredicate fillsDisk;
   private final List<Kept> views = new ArrayList<>();
 
   /**
    * @param threads closes views, which waits for a page that is being read
+   * @param fillsDisk whether an open view of a shard lets files grow on a disk that is nearly full
    */
-  public PinnedViews(Clock clock, Executor threads, BooleanSupplier isDiskShort) {
-    this.isDiskShort = isDiskShort;
+  public PinnedViews(Clock clock, Executor threads, LongPredicate fillsDisk) {
+    this.fillsDisk = fillsDisk;
     this.clock = clock;
     this.threads = threads;
   }
@@ -149,7 +147,7 @@ public final class PinnedViews {
   private boolean endangersDisk(Kept kept, long now) {
     return kept.hold().purpose() == Purpose.STANDBY
         && now - kept.sinceNanos() > STANDBY_AGE_NANOS_MAX
-        && isDiskShort.getAsBoolean();
+        && fillsDisk.test(kept.hold().shard());
   }
 
   private synchronized void closeIf(Predicate<Kept> isOver) {

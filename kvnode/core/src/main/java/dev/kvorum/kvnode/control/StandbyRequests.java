@@ -119,7 +119,9 @@ public final class StandbyRequests {
           .keyspace(standby)
           .filter(found -> found.isUnfinishedCopy() && !found.isLeaderless())
           .map(copy -> shards.remember(state, copy, round, source, records))
-          .orElse(StandbyShards.ROUND_NOT_OPEN);
+          .orElse(
+              new AdminRequestOutcome.Refused(
+                  RequestRefusal.conflict("that keyspace is no copy that is being loaded")));
     }
     return inRound(
         standby,

@@ -9,6 +9,7 @@ import dev.kvorum.kvnode.backup.PinnedViews;
 import dev.kvorum.kvnode.backup.SnapshotScans;
 import dev.kvorum.kvnode.backup.SuccessorFiller;
 import dev.kvorum.kvnode.backup.SurvivorReader;
+import dev.kvorum.kvnode.engine.EngineKind;
 import dev.kvorum.kvnode.peer.PeerRequestKind.Handler;
 import dev.kvorum.kvnode.peer.RequestHandler;
 import dev.kvorum.kvnode.shard.leaderless.LeaderlessStore;
@@ -26,7 +27,7 @@ record BackupFeature(
 
   static BackupFeature of(NodeServices node, LeaderlessStore leaderless, HostingFeature hosting) {
     NodeContext context = node.context();
-    var views = new PinnedViews(node.clock(), node.threads(), node.log().space()::isShort);
+    var views = new PinnedViews(node.clock(), node.threads(), shard -> viewFillsDisk(node, shard));
     var obstacles = new FillObstacles();
     var survivors =
         new SurvivorReader(
@@ -60,6 +61,16 @@ record BackupFeature(
             node.threads(),
             node.platform().requestPace());
     return new BackupFeature(Map.of(Handler.CUTS, cuts), views, snapshots, coordinator, filler);
+  }
+
+  /** LMDB reuses no page while a view is open. The other engines keep one old copy at most. */
+  private static boolean viewFillsDisk(NodeServices node, long shard) {
+    return node.log().space().isShort()
+        && node.map()
+            .state()
+            .flatMap(state -> state.shard(shard).flatMap(found -> state.keyspace(found.keyspace())))
+            .filter(keyspace -> keyspace.engine() == EngineKind.LMDB)
+            .isPresent();
   }
 
   @Override

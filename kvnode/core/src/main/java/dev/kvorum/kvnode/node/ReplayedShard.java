@@ -10,7 +10,11 @@ import dev.kvorum.kvnode.shard.machine.StateMachine;
 import dev.kvorum.kvnode.shard.machine.entry.ChildShard;
 import dev.kvorum.kvnode.shard.machine.entry.ShardCommand;
 import dev.kvorum.kvnode.shard.machine.entry.ShardCommandCodec;
+import dev.kvorum.kvnode.shard.machine.entry.StandbyEntry;
 import dev.kvorum.kvnode.shard.machine.read.ShardView;
+import dev.kvorum.kvnode.shard.machine.result.Outcome;
+import dev.kvorum.kvnode.shard.machine.result.WriteResult;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -38,6 +42,8 @@ final class ReplayedShard implements StateMachine {
    * the child are kept as the parent had them.
    */
   record Split(ChildShard child, Moment before) {}
+
+  private static final int SETTLED_BYTES = 1 << 20;
 
   private final KeyValueMachine machine;
   private final LongUnaryOperator versionOfShard;
@@ -84,7 +90,7 @@ final class ReplayedShard implements StateMachine {
   }
 
   @Override
-  public void apply(List<Entry> entries, Applied applied) {
+  public synchronized void apply(List<Entry> entries, Applied applied) {
     if (entries.getFirst().kind() == EntryKind.SHARD) {
       ShardCommand command = ShardCommandCodec.decode(entries.getFirst().data());
       if (shardState().filter(state -> state.epoch() < command.epoch()).isPresent()) {
@@ -92,6 +98,17 @@ final class ReplayedShard implements StateMachine {
       }
     }
     machine.apply(entries, applied);
+  }
+
+  /** Moves the rows that a standby has staged into its values, if their round is this one. */
+  synchronized void settle(long committedRound) {
+    byte[] command =
+        new StandbyEntry.Settle(Long.MAX_VALUE, committedRound, SETTLED_BYTES, 0).encode();
+    var entry = new Entry(engine().appliedIndex(), 0, EntryKind.COMMAND, command);
+    List<WriteResult> ends = new ArrayList<>();
+    do {
+      machine.apply(List.of(entry), (_, end) -> ends.add(end));
+    } while (ends.removeLast() instanceof WriteResult.Ended(Outcome.Replaced _));
   }
 
   private void note(ShardCommand command) {

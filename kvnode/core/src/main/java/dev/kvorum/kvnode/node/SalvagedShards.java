@@ -92,6 +92,9 @@ final class SalvagedShards implements AutoCloseable {
     List<Copy> copies = new ArrayList<>();
     for (Replayed replica : usable) {
       if (!isMadeByReplay(replica, all)) {
+        if (StandbyRounds.hasFirstCopy(replica.shard().engine())) {
+          replica.shard().settle(keyspace.standby().committed().round());
+        }
         Moment end = replica.shard().now().orElseThrow();
         ownViews.add(end.view());
         ShardCopy facts =

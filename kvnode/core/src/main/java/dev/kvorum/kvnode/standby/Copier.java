@@ -111,6 +111,7 @@ public final class Copier {
     boolean compares = wantsSums && !comparison.isRunning();
     SourceCut cut = rounds.copy(standby.source(), source, comparison.equalAtMillis(), compares);
     if (compares) {
+      link.log().accept("comparing the keys of both sides, while the source serves");
       comparison.begin(cut, rounds.id());
     }
     if (isAsked && plannedSwitch.isCompared()) {

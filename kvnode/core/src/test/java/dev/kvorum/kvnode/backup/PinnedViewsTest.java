@@ -34,7 +34,7 @@ class PinnedViewsTest {
 
   private final FakeClock clock = new FakeClock();
   private boolean isDiskShort;
-  private final PinnedViews views = new PinnedViews(clock, Runnable::run, () -> isDiskShort);
+  private final PinnedViews views = new PinnedViews(clock, Runnable::run, _ -> isDiskShort);
   private final Engine engine = new MemoryStore().open(1);
   private final KeyValueMachine machine = ScriptedLog.machine(engine);
   private final ScriptedLog log = new ScriptedLog(machine);

@@ -66,8 +66,7 @@ public final class KeyspacesCopy implements Runnable {
   private void copy(SourceCluster source, BackupClient admin, ClusterInfo here)
       throws IOException, DamagedBackupException {
     PrintStream err = commandEnvironment.err();
-    KeyspaceInfo original = source.keyspace(name);
-    boolean isStill = original.readOnly() && original.phase().equals("active");
+    boolean isStill = isStill(source.keyspace(name));
     var report = new RestoreReport(commandEnvironment, output);
     try (ClusterCut cut =
         source.ask(client -> ClusterCut.make(client, List.of(name), Optional.empty(), err))) {
@@ -75,7 +74,7 @@ public final class KeyspacesCopy implements Runnable {
           cut.cut().cluster().equals(here.clusterId())
               && options.name(name).equals(name)
               && options.mayReplace();
-      if (replacesItself && !isStill) {
+      if (replacesItself && here.keyspace(name).filter(KeyspacesCopy::isStill).isEmpty()) {
         throw BackupFailures.failed(
             "keyspace %s takes writes, which its copy would lose".formatted(name),
             "Stop them first: kv keyspaces set %s --read-only".formatted(name));
@@ -97,7 +96,7 @@ public final class KeyspacesCopy implements Runnable {
                       copy.sendRetryRecords(admin, id);
                     }
                     if (replacesItself) {
-                      checkReadOnly(source);
+                      checkUnchanged(here, admin.read(AdminRoutes.CLUSTER.of()));
                     }
                   });
       if (takesOver && !takesRecords) {
@@ -113,12 +112,27 @@ public final class KeyspacesCopy implements Runnable {
     }
   }
 
-  /** Meta keeps the original read-only only from the moment when the copy has begun. */
-  private void checkReadOnly(SourceCluster source) {
-    if (!source.keyspace(name).readOnly()) {
+  /**
+   * Somebody may have let the original take writes before meta knew of the copy. Each change of a
+   * shard's settings raises its epoch.
+   */
+  private void checkUnchanged(ClusterInfo before, ClusterInfo now) {
+    if (now.keyspace(name).filter(KeyspacesCopy::isStill).isEmpty()
+        || !epochs(before).equals(epochs(now))) {
       throw BackupFailures.failed(
-          "keyspace %s has taken writes again, which its copy would lose".formatted(name),
-          "Nothing was replaced. Keep it read-only until the copy has ended.");
+          "keyspace %s was changed meanwhile, and its copy may lack writes".formatted(name),
+          "Nothing was replaced. Keep it read-only, and change none of its settings until the copy has ended.");
     }
+  }
+
+  private List<Long> epochs(ClusterInfo cluster) {
+    return cluster.shards().stream()
+        .filter(shard -> shard.keyspace().equals(name))
+        .map(ClusterInfo.Shard::epoch)
+        .toList();
+  }
+
+  private static boolean isStill(KeyspaceInfo keyspace) {
+    return keyspace.readOnly() && keyspace.phase().equals("active");
   }
 }

@@ -91,8 +91,8 @@ record Restore(
     long rows;
     try (var _ = new StopAtSignal(() -> cancel(id))) {
       rows =
-          new RowLoader(admin, recorder, err).load(plan, id, awaitPhase(id, "restoring").shards());
-      whenLoaded.accept(id);
+          new RowLoader(admin, recorder, err)
+              .load(plan, id, awaitPhase(id, "restoring").shards(), () -> whenLoaded.accept(id));
     } catch (IOException | DamagedBackupException e) {
       cancel(id);
       throw e;

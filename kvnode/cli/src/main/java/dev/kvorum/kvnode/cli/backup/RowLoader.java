@@ -25,14 +25,16 @@ record RowLoader(BackupClient admin, Optional<RestoreRecorder> recorder, PrintSt
    * Returns the number of rows.
    *
    * @param id of the keyspace, whose shards are founded
+   * @param whenLoaded runs when all rows are checked, while the lease of a copy is still renewed
    */
-  long load(RestoreSource source, String id, int shards)
+  long load(RestoreSource source, String id, int shards, Runnable whenLoaded)
       throws IOException, DamagedBackupException {
     Optional<RestoreLease> lease =
         source.isLive() ? Optional.of(new RestoreLease(admin, id, err)) : Optional.empty();
     try {
       RowChecksum loaded = send(source, id, shards);
       checkSum(source, id, loaded);
+      whenLoaded.run();
       return loaded.rows();
     } finally {
       lease.ifPresent(RestoreLease::close);

@@ -19,7 +19,8 @@ public record StandbyLoader(SourceCluster source, BackupClient target, PrintStre
         source.ask(admin -> new ClusterCut(admin, cut, false, Optional.empty(), err))) {
       var copy = new CutCopy(source, rows, cut.keyspaces().getFirst());
       long count =
-          new RowLoader(target, Optional.empty(), err).load(copy, Long.toString(standby), shards);
+          new RowLoader(target, Optional.empty(), err)
+              .load(copy, Long.toString(standby), shards, () -> {});
       err.println("the first copy has " + RowProgress.count(count));
     } catch (IOException | DamagedBackupException e) {
       throw BackupFailures.failed(BackupFailures.describe(e), "");

@@ -80,7 +80,10 @@ final class StandbySwitch extends StandbyVerb {
     poller.print(
         now.problem()
             .map(why -> "%s: %s\n".formatted(now.phase(), PrintableText.escaped(why)))
-            .orElse(now.phase() + "\n"));
+            .orElse(
+                now.phase().equals("switching")
+                    ? "switching: the copier compares both sides, and only then pauses the writes; its log shows the step\n"
+                    : now.phase() + "\n"));
     return Optional.empty();
   }
 }

@@ -74,8 +74,8 @@ final class Applications {
   }
 
   /**
-   * Their requests that are held up get lost. After a forced promotion and a switch back, each
-   * would count again.
+   * Their requests that are held up get lost. After a forced promotion each would count again, as
+   * the manual says.
    */
   void kill() {
     process.kill();

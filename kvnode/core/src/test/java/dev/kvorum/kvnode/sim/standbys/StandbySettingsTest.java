@@ -2,6 +2,7 @@ package dev.kvorum.kvnode.sim.standbys;
 
 import static dev.kvorum.kvnode.sim.world.EventQueue.MILLI;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -203,5 +204,18 @@ class StandbySettingsTest extends DirectedStandby {
     two.source.pass(1_000);
     two.source.ask(control -> control.keyspaces().setReadOnly(0, false));
     assertInstanceOf(Outcome.Created.class, two.source.write(ScriptedLog.put(KEY, "v")));
+  }
+
+  @Test
+  void aCutWaitsForTheElectionOfAShard() {
+    follow();
+    freezeBefore("a cut");
+    long shard = two.source.map().shardsOf(Side.NAME).getFirst().id();
+    two.source.nodes.forEach(node -> two.source.network.blockShard(node, shard));
+    two.copiers.thaw();
+    two.source.pass(2_200);
+    two.source.nodes.forEach(two.source.network::endRestriction);
+    two.awaitRound();
+    assertFalse(hasSaid("trying again"), two.copiers.said()::toString);
   }
 }

@@ -20,6 +20,7 @@ import dev.kvorum.kvnode.sim.tests.DirectedCluster;
 import dev.kvorum.kvnode.sim.world.SimFaults;
 import dev.kvorum.kvnode.standby.StandbyStart;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -47,7 +48,9 @@ final class TwoClusters implements AutoCloseable {
   Side target;
 
   Copiers copiers;
-  private Applications applications;
+
+  /** The last ones run. Copies of the requests of the others may still be on their way. */
+  private final List<Applications> applications = new ArrayList<>();
 
   /** Their keyspaces were written, so a copier retires them only if it is told to. */
   private final Set<Side> formerSources = new HashSet<>();
@@ -77,7 +80,7 @@ final class TwoClusters implements AutoCloseable {
     target = sides.getLast();
     target.moveDate(aheadMillis);
     copiers = new Copiers(source, target, StandbyStart.Choices.NONE);
-    applications = new Applications(context, random.split(), ledger, this::balance);
+    beginApplications();
   }
 
   /** Two clusters of three nodes that have no faults, and whose shards have different bounds. */
@@ -258,16 +261,16 @@ final class TwoClusters implements AutoCloseable {
 
   /** Lets the applications end their calls. */
   void endApplications() {
-    await("each call of an application ends", applications::stop);
+    await("each call of an application ends", applications.getLast()::stop);
   }
 
   /** The applications die with their open calls. */
   void killApplications() {
-    applications.kill();
+    applications.forEach(Applications::kill);
   }
 
   void beginApplications() {
-    applications = new Applications(context, random.split(), ledger, this::balance);
+    applications.add(new Applications(context, random.split(), ledger, this::balance));
   }
 
   void askPromotion() {

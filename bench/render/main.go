@@ -1,4 +1,4 @@
-// Command render writes the benchmarks page, the README's chart and its alt text from bench/results.
+// Command render writes the pages of the benchmarks, the README's chart and its alt text from bench/results.
 //
 //	render [-check] CHECKOUT
 package main
@@ -10,6 +10,7 @@ import (
 	"log"
 	"maps"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -23,6 +24,9 @@ const (
 	readmePath   = "README.md"
 	wordsMax     = 2000
 )
+
+// pages has the template of each page.
+var pages = map[string]string{pagePath: templatePath, "docs/benchmarks-standby.md": "bench/render/standby.tmpl"}
 
 var chartLink = regexp.MustCompile(`!\[[^]]*]\(` + regexp.QuoteMeta(chartPath) + `\)`)
 
@@ -42,24 +46,26 @@ func main() {
 	}
 }
 
-// render gives each file to output. While figures are missing, the page has dashes for them and the chart stays as it is.
+// render gives each file to output. While figures are missing, the pages have dashes for them and the chart stays as it is.
 func render(output func(path, text string) error) error {
 	recorded, err := readResults("bench/results")
 	if err != nil {
 		return err
 	}
 	var bars chart
-	layout, err := template.New("page.tmpl").Funcs(template.FuncMap{
-		"median": recorded.median, "max": recorded.max, "ratio": recorded.ratio, "bar": bars.add,
-	}).ParseFiles(templatePath)
-	if err != nil {
-		return err
+	functions := template.FuncMap{"median": recorded.median, "max": recorded.max, "ratio": recorded.ratio, "bar": bars.add}
+	var pageErr error
+	for _, path := range slices.Sorted(maps.Keys(pages)) {
+		layout, err := template.New(filepath.Base(pages[path])).Funcs(functions).ParseFiles(pages[path])
+		if err != nil {
+			return err
+		}
+		var page strings.Builder
+		if err := layout.Execute(&page, recorded.runs); err != nil {
+			return err
+		}
+		pageErr = errors.Join(pageErr, output(path, page.String()), checkLength(path, page.String()))
 	}
-	var page strings.Builder
-	if err := layout.Execute(&page, recorded.runs); err != nil {
-		return err
-	}
-	pageErr := errors.Join(output(pagePath, page.String()), checkLength(page.String()))
 	if missing := slices.Sorted(maps.Keys(recorded.missing)); len(missing) > 0 {
 		return errors.Join(pageErr, fmt.Errorf("figures are missing: run bench/run record %s", strings.Join(missing, " ")))
 	}
@@ -75,9 +81,9 @@ func render(output func(path, text string) error) error {
 }
 
 // checkLength counts as wc -w does.
-func checkLength(page string) error {
+func checkLength(path, page string) error {
 	if words := len(strings.Fields(page)); words > wordsMax {
-		return fmt.Errorf("%s has %d words, more than %d", pagePath, words, wordsMax)
+		return fmt.Errorf("%s has %d words, more than %d", path, words, wordsMax)
 	}
 	return nil
 }
@@ -87,7 +93,7 @@ func write(path, text string) error { return os.WriteFile(path, []byte(text), 0o
 func compare(path, text string) error {
 	found, err := os.ReadFile(path)
 	if err == nil && string(found) != text {
-		return fmt.Errorf("%s differs from bench/results and %s: run bench/run render", path, templatePath)
+		return fmt.Errorf("%s differs from bench/results and bench/render: run bench/run render", path)
 	}
 	return err
 }

@@ -21,7 +21,7 @@ func TestPageChartAndAltTextShowTheMedianOfTheRoundsRatios(t *testing.T) {
 }
 
 func TestCheckFindsAnEditedFigure(t *testing.T) {
-	for _, path := range []string{pagePath, chartPath, readmePath} {
+	for _, path := range []string{pagePath, "docs/benchmarks-standby.md", chartPath, readmePath} {
 		checkout(t, row)
 		must(t, render(write))
 		must(t, write(path, strings.ReplaceAll(read(t, path), "2.50", "3.50")))
@@ -47,9 +47,10 @@ func TestALongPageFails(t *testing.T) {
 func checkout(t *testing.T, layout string) {
 	t.Chdir(t.TempDir())
 	for path, text := range map[string]string{
-		templatePath: layout,
-		chartPath:    "former",
-		readmePath:   "before ![former](" + chartPath + ") after",
+		templatePath:                layout,
+		"bench/render/standby.tmpl": `{{ratio "a" "put" "etcd"}}`,
+		chartPath:                   "former",
+		readmePath:                  "before ![former](" + chartPath + ") after",
 		"bench/results/a.json": `{"commit": "abc", "figures": {
 			"put":  [{"perSecond": 1200000}, {"perSecond": 1000}, {"perSecond": 3000}],
 			"etcd": [{"perSecond": 1000},    {"perSecond": 400},  {"perSecond": 2000}]}}`,

@@ -88,10 +88,10 @@ class StandbyRulesTest extends DirectedStandby {
     follow();
     two.awaitRound();
     freezeBefore("a cut");
-    StandbyCut last = two.state().committed();
+    Standby before = two.state();
     two.copiers.requests.replay(_ -> true);
     two.source.pass(2_000);
-    assertEquals(last, two.state().committed());
+    assertEquals(before, two.state());
     two.loseSource();
     two.completePromotion();
   }

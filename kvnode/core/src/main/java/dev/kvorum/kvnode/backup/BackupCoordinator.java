@@ -42,7 +42,7 @@ public final class BackupCoordinator implements BackupControl {
   /** Longer than an election, and short enough for another try within the pause of a switch. */
   private static final long STANDBY_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /** So long the cut of a standby waits for all shards to have a leader. */
+  /** The cut of a standby waits this long for all shards to have a leader. */
   private static final long LEADERS_WAIT_NANOS = Duration.ofSeconds(4).toNanos();
 
   private static final long LEADERS_POLL_NANOS = Duration.ofMillis(100).toNanos();

@@ -88,7 +88,6 @@ public final class Copier {
     if (plannedSwitch.goOn(target, standby, state, source)) {
       return Duration.ZERO;
     }
-
     return standby.takesRounds() ? round(standby, source, target.nowMillis()) : CutPeriod.MIN;
   }
 

@@ -113,8 +113,7 @@ record IncrementWriter(
     if (!cut.cluster().equals(base.cluster())) {
       throw BackupFailures.failed("the endpoints belong to several clusters", "Name those of one.");
     }
-    // A cluster that has only standbys and retired keyspaces makes empty ones, as with full
-    // backups.
+    // With only standbys and retired keyspaces, an increment is empty, like a full backup.
     if (cut.keyspaces().isEmpty()
         && cut.leftOut().stream().anyMatch(each -> !each.reason().equals("retired"))) {
       throw BackupFailures.failed(

@@ -82,8 +82,7 @@ public final class KeyspacesCopy implements Runnable {
       CutKeyspace keyspace =
           new SupportedSettings(admin, options, report).of(cut.cut().keyspaces().getFirst());
       var copy = new CutCopy(source, cut, keyspace);
-      // Clients go on with the copy of a read-only keyspace, and may repeat their last writes
-      // there.
+      // Clients may repeat their last writes in the copy of a read-only keyspace.
       boolean takesOver = isStill && !keyspace.isLeaderless();
       boolean takesRecords =
           takesOver && admin.read(AdminRoutes.UPGRADE.of()).level() >= FeatureLevel.STANDBYS;

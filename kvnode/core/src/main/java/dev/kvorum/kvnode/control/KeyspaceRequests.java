@@ -120,18 +120,22 @@ public final class KeyspaceRequests {
 
   /** Lets a keyspace refuse or take writes, and waits for a moment until all shards do. */
   public AdminRequestOutcome setReadOnly(long keyspace, boolean readOnly) {
-    AdminRequestOutcome outcome =
+    return onceConfigured(
+        keyspace,
         control.submit(
             new AdminRequest(
                 state -> KeyspaceValidation.readOnly(state, keyspace, readOnly),
                 _ -> new KeyspaceCommand.SetReadOnly(keyspace, readOnly),
-                (_, now) -> done(now, keyspace, found -> found.wantsReadOnly() == readOnly)));
-    return outcome instanceof AdminRequestOutcome.Done ? configured(keyspace) : outcome;
+                (_, now) -> done(now, keyspace, found -> found.wantsReadOnly() == readOnly))));
   }
 
   private AdminRequestOutcome configure(
       long keyspace, KeyspaceCommand command, Predicate<Keyspace> isChanged) {
-    AdminRequestOutcome outcome = change(keyspace, command, isChanged);
+    return onceConfigured(keyspace, change(keyspace, command, isChanged));
+  }
+
+  /** After a change that meta has made, waits as {@link #configured} does. */
+  AdminRequestOutcome onceConfigured(long keyspace, AdminRequestOutcome outcome) {
     return outcome instanceof AdminRequestOutcome.Done ? configured(keyspace) : outcome;
   }
 
@@ -217,7 +221,7 @@ public final class KeyspaceRequests {
                 state -> KeyspaceValidation.undrop(state, keyspace),
                 _ -> new Undrop(keyspace, control.checkedMillis()),
                 (_, now) -> done(now, keyspace, found -> !found.settings().closed())));
-    return outcome instanceof AdminRequestOutcome.Done ? configured(keyspace) : outcome;
+    return onceConfigured(keyspace, outcome);
   }
 
   /** Waits for a moment until a keyspace has its name, and its shards have its settings. */

@@ -199,8 +199,6 @@ public final class RestoreRequests {
                 (_, now) ->
                     KeyspaceRequests.done(
                         now, keyspace, found -> found.settings().isOpen() || found.awaitsName())));
-    return outcome instanceof AdminRequestOutcome.Done
-        ? control.keyspaces().configured(keyspace)
-        : outcome;
+    return control.keyspaces().onceConfigured(keyspace, outcome);
   }
 }

@@ -15,7 +15,6 @@ import dev.kvorum.kvnode.meta.Keyspace;
 import dev.kvorum.kvnode.meta.shards.HashRange;
 import dev.kvorum.kvnode.meta.shards.ShardDescriptor;
 import dev.kvorum.kvnode.meta.shards.ShardSettings;
-import dev.kvorum.kvnode.meta.standby.Standby;
 import dev.kvorum.kvnode.node.OfflineReplicas.Replayed;
 import dev.kvorum.kvnode.node.ReplayedShard.Moment;
 import dev.kvorum.kvnode.shard.machine.PartitionLocks;
@@ -43,7 +42,7 @@ final class SalvagedShards implements AutoCloseable {
 
   private final List<ShardView> ownViews = new ArrayList<>();
 
-  /** Of a standby, whose shards don't count the versions of their rows; otherwise 0. */
+  /** Stands in for the version of a standby's shard, which doesn't count those of its rows. */
   private final long versionOfSource;
 
   /** In the order of their hashes. */
@@ -56,10 +55,7 @@ final class SalvagedShards implements AutoCloseable {
    * @param stoppedMillis when the node last wrote to its log
    */
   SalvagedShards(Keyspace keyspace, OfflineReplicas disk, long stoppedMillis) {
-    versionOfSource =
-        keyspace.standby().phase() == Standby.Phase.NONE
-            ? 0
-            : keyspace.versionOfSourceAt(System.currentTimeMillis());
+    versionOfSource = keyspace.versionOfSourceAt(System.currentTimeMillis());
     List<Copy> copies = copiesOf(keyspace, disk.replicasOf(keyspace));
     for (CopyChoice.Piece<Copy> piece : new CopyChoice<>(Copy::facts).pieces(copies)) {
       ShardCopy facts = piece.copy().facts().within(piece.range());

@@ -114,7 +114,6 @@ public final class Copier {
       comparison.begin(cut, rounds.id());
     }
     if (isAsked && plannedSwitch.isCompared()) {
-
       plannedSwitch.pauseIfCaughtUp(standby, Duration.ofNanos(link.clock().nanos() - begun));
       return Duration.ZERO;
     }

@@ -74,7 +74,7 @@ public final class KeyspacesCopy implements Runnable {
           cut.cut().cluster().equals(here.clusterId())
               && options.name(name).equals(name)
               && options.mayReplace();
-      if (replacesItself && here.keyspace(name).filter(KeyspacesCopy::isStill).isEmpty()) {
+      if (replacesItself && !isStill) {
         throw BackupFailures.failed(
             "keyspace %s takes writes, which its copy would lose".formatted(name),
             "Stop them first: kv keyspaces set %s --read-only".formatted(name));
